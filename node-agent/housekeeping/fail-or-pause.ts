@@ -4,8 +4,8 @@
  * next node may be the only other one, the control plane must also confirm that a replacement fits.
  */
 import { sleep } from '../../runtime/process/clock.js';
+import { PAUSED } from '../../schemas/kinds/pod/paused-containers.js';
 import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
-import { PAUSED } from '../pod/pod-pause.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 
 export interface PodStop {

@@ -15,6 +15,7 @@ import type { ConfigCache } from './config-cache.js';
 import type { DesiredState } from './desired-state.js';
 import { TerminatingOrphans } from './terminating-orphans.js';
 import type { Machine } from './machine.js';
+import { hasResumed } from '../pod/pod-pause.js';
 import { PodWorker } from '../pod/pod-worker.js';
 import { findRejection } from './pod-admission.js';
 import { podsToPreempt, remainingShortfalls } from './preemption.js';
@@ -148,6 +149,10 @@ export class NodePods {
     // A terminated pod may stay for months, and its Secrets must not.
     if (actor.stopped && this.deps.config.isPersistent) this.#forgetConfig();
     this.deps.reporter.changed(actor);
+    // `troupe status` reads the saved status, which an offline node would not otherwise update.
+    tryPod(actor.pod, () => {
+      if (hasResumed(this.deps.desired.pods.get(actor.uid)?.status, () => actor.status())) void this.saveStatus(actor);
+    });
   }
 
   /** Persists a status that the control plane may not receive before a reboot. Never rejects. */

@@ -2,7 +2,8 @@
  * Stops the containers of a pod that will run again. The pod keeps its sandbox, address, volumes, configuration and
  * images, and is not ready.
  */
-import type { ContainerStatus, Pod } from '../../schemas/meta/object.js';
+import { PAUSED, pausedContainersOf } from '../../schemas/kinds/pod/paused-containers.js';
+import type { ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { saveEngineVolumes } from '../volumes/engine-volumes.js';
 import type { PodContainers } from './pod-containers.js';
@@ -12,7 +13,6 @@ import type { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 import type { PodTasks } from './pod-tasks.js';
 
-export const PAUSED = 'Paused';
 const KILLED_EXIT_CODE = 137;
 
 export class PodPause {
@@ -82,6 +82,14 @@ export const canPause = (pod: Pod, record: PodRecord): boolean =>
 /** Returns the status of a container that an earlier agent has paused. */
 export const findPausedStatus = ({ status }: Pod, name: string): ContainerStatus | undefined =>
   allContainerStatuses(status).find((one) => one.name === name && one.state?.waiting?.reason === PAUSED);
+
+/** Whether `saved` has paused containers, and each has a successor by now. */
+export function hasResumed(saved: PodStatus | undefined, readStatus: () => PodStatus): boolean {
+  const paused = pausedContainersOf(saved);
+  if (paused.length === 0) return false;
+  const started = allContainerStatuses(readStatus()).filter(({ containerID }) => containerID);
+  return paused.every((old) => started.some((one) => one.name === old.name && one.containerID !== old.containerID));
+}
 
 /** Lets the containers that an earlier agent has paused restart, even if they answered SIGTERM with exit code 0. */
 export function adoptPaused(pod: Pod, record: PodRecord): void {

@@ -16,6 +16,9 @@ import { type RunningCluster, runningClusters } from '../../../server/lifecycle/
 import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { FileAgentState } from '../../../node-agent/node/agent-state.js';
+import { agentDirectoryOf } from '../../../fleet/state/own-standing.js';
+import { describePausedPods, type PausedPod, readPausedPods } from './paused-pods.js';
 import { readExclusion } from '../../../fleet/state/exclusion.js';
 
 const answerDeadlineMs = 3_000;
@@ -28,6 +31,8 @@ interface ClusterStatus {
   readonly runtime: string;
   readonly since: string;
   readonly process: number;
+  /** On this machine's node. Absent if there is none. */
+  readonly pausedPods?: readonly PausedPod[] | undefined;
   /** This machine's role in a cluster created by `troupe init`. */
   readonly fleet?: {
     readonly cluster: string;
@@ -82,6 +87,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
       ...(fleet.health ? describeVoters(fleet.health) : []),
     ];
   });
+  notes.push(...clusters.flatMap(({ pausedPods }) => describePausedPods(pausedPods)));
   return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
 }
 
@@ -114,6 +120,7 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     runtime,
     since: since.toISOString(),
     process: pid,
+    pausedPods: await pausedPodsIn(agentDirectoryOf(fleet)),
     fleet: {
       cluster,
       machine,
@@ -130,6 +137,9 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     },
   };
 }
+
+const pausedPodsIn = (agentDirectory: string): Promise<PausedPod[] | undefined> =>
+  readPausedPods(new FileAgentState(path.join(agentDirectory, 'agent.json')));
 
 const countNodesWithTimeout = (where: ConnectOptions): Promise<number | undefined> =>
   Promise.race([countNodes(where), pause(answerDeadlineMs, undefined, { ref: false })]);
@@ -152,6 +162,7 @@ async function statusOf({ directory, run, since }: RunningCluster): Promise<Clus
     runtime,
     since: since.toISOString(),
     process: pid,
+    pausedPods: await pausedPodsIn(directory),
   };
 }
 

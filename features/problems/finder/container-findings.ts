@@ -1,5 +1,6 @@
 /** Finds what is wrong with one container of a pod. Pure. */
 import type { Container, ContainerStatus, Pod } from '../../../schemas/meta/object.js';
+import { PAUSED } from '../../../schemas/kinds/pod/paused-containers.js';
 import type { LogSource } from '../../../schemas/problems/problem.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 import { stackOf } from '../../../schemas/stacks/stack-labels.js';
@@ -53,6 +54,13 @@ function findWaiting(pod: Pod, { name, image }: Container, { state }: ContainerS
     const cause = `Container ${name} cannot be created: ${sentence(message)}`;
     return { reason: 'ContainerConfigError', sinceMs, graceMs: CONFIG_GRACE_MS, cause, advice };
   }
+  if (reason === PAUSED)
+    return {
+      reason: 'NotReady',
+      sinceMs: sinceOf(pod, conditionWith(pod, 'Ready', 'False')),
+      cause: `Node ${pod.spec.nodeName} has paused the pod: ${sentence(message)}`,
+      advice: 'Free the resource on the node, or make room on another one. The pod then runs again by itself.',
+    };
   if (!PULL_REASONS.includes(reason)) return undefined;
   return {
     reason: 'ImagePullFailed',

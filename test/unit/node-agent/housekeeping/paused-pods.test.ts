@@ -1,5 +1,7 @@
 /** Tests that a node pauses the pods that its control plane cannot replace. */
 import test from 'ava';
+import { describePausedPods, readPausedPods } from '../../../../cli/commands/status/paused-pods.js';
+import { findInPod } from '../../../../features/problems/finder/pod-findings.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import type { PodStatus } from '../../../../schemas/meta/object.js';
 import { startPressedNode } from './pressed-node.js';
@@ -24,6 +26,23 @@ for (const resource of ['memory', 'pids'] as const)
     t.like(status, { phase: 'Running', podIP, containerStatuses: [{ ready: true, restartCount: 1 }] });
     t.is(conditionOf(status!.conditions, 'DisruptionTarget'), undefined);
     t.true(node.stage.eventsOf('till').some((event) => event.startsWith('Paused: ')));
+  });
+
+for (const end of ['resumes', 'reboots'])
+  test(`status and problems show a paused pod until the offline node ${end}`, async (t) => {
+    const node = await startPressedNode(t);
+    const shown = async () => describePausedPods(await readPausedPods(node.dataStore)).join('\n');
+    t.is(await shown(), '');
+    node.link.isCut = true;
+    node.available.memory = 50;
+    await node.wait(30);
+    t.regex(await shown(), /- default\/till: .*memory/);
+    t.regex(findInPod({ ...node.worker().pod, status: node.worker().status() })[0]!.cause, /paused the pod: .*memory/);
+    node.available.memory = 1_000;
+    if (end === 'reboots') await node.reboot();
+    await node.wait(45);
+    t.like(node.container(), { state: 'running' });
+    t.is(await shown(), '');
   });
 
 test('an eviction becomes a pause if the link is lost while the pod stops', async (t) => {

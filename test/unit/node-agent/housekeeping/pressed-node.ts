@@ -107,6 +107,7 @@ export async function startPressedNode(t: ExecutionContext, spec: object = {}) {
     available,
     used,
     runtime,
+    dataStore,
     wait,
     worker,
     container: (name = 'c') => worker().container(name)?.current,
