@@ -104,7 +104,8 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
     else known.delete(key);
   };
   const onVersion = (): void => {
-    if (!isListed && name && changed.length === 0) stderr.line(`Waiting for ${shownName(target.type, name)}: not found`);
+    if (!isListed && name && changed.length === 0)
+      stderr.line(`Waiting for ${shownName(target.type, name)}: not found`);
     if (!isListed && options.watchOnly) changed.length = 0;
     const objects = changed.splice(0);
     const rows = objects.map((object) => object['row']) as Table['rows'];

@@ -106,7 +106,17 @@ test('a watch prints the existing objects in every format, unless it is told not
   const { k, namespace, troupe } = context;
   await k.apply(labelled('a'), labelled('b'));
   const watch = async (line: string, first: RegExp): Promise<RunningCommand> => {
-    const args = [smallClient, 'k', 'get', 'cm', ...line.split(' '), '-n', namespace, '--kubeconfig', troupe.kubeconfig];
+    const args = [
+      smallClient,
+      'k',
+      'get',
+      'cm',
+      ...line.split(' '),
+      '-n',
+      namespace,
+      '--kubeconfig',
+      troupe.kubeconfig,
+    ];
     const command = new RunningCommand(spawn(process.execPath, args));
     t.teardown(() => void command.child.kill());
     await command.prints(first);
