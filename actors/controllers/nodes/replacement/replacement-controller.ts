@@ -47,6 +47,8 @@ export class ReplacementController implements Controller {
     const [nodes, pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
     this.#shared = { clock: context.clock, events: context.events, nodes, pods, silence: this.silence };
     context.watch(nodes, ({ movedPods }, key) => (movedPods !== undefined || this.silence.isDead(key) ? [key] : []));
+    // A scheduler that has not seen the node's taint yet may bind a replacement to it.
+    context.watch(pods, ({ nodeName }) => (this.silence.isDead(nodeName) ? [nodeName] : []));
     this.silence.onDeadChange = (node) => context.enqueue(node);
   }
 

@@ -194,3 +194,14 @@ test('no pod moves back while its workload lacks a pod', async (t) => {
   await rack.pass(120);
   t.deepEqual(rack.evictedFrom, ['a']);
 });
+
+test('a pod that is bound to a dead node after its last pod has moved is moved too', async (t) => {
+  const rack = await new Rack().start(['a']);
+  rack.powerOff('a');
+  await rack.pass(15);
+  rack.stage.queue.clear();
+  rack.addPod('a');
+  t.true(rack.stage.queue.has('a'));
+  await rack.pass(1);
+  t.deepEqual(rack.evictedFrom, ['a', 'a']);
+});
