@@ -9,9 +9,12 @@ import type { ObjectKey, Service } from '../meta/object.js';
 /** The Service condition whose message names the announcing node, as `NODE` or `NODE after PREVIOUS_NODE`. */
 export const ANNOUNCED = 'troupe.dev/Announced';
 
+/** The Service condition whose message names the node that holds the address while the announcing one does not answer. */
+export const STANDBY = 'troupe.dev/Standby';
+
 /**
  * How long a node keeps an address after an acknowledged heartbeat. This is shorter than the timeout after which
- * another node takes over, so two nodes never hold it at once. The kernel expires the address even if the agent has
+ * the control plane assigns it to another node. The kernel expires the address even if the agent has
  * died.
  */
 export const ANNOUNCED_MS = 15_000;
@@ -66,14 +69,19 @@ export interface PooledService {
   readonly address?: string | undefined;
   /** The message of the {@link ANNOUNCED} condition. */
   readonly announcer?: string | undefined;
+  /** The message of the {@link STANDBY} condition. */
+  readonly standby?: string | undefined;
 }
 
 export const announcerOf = ({ status }: Service): string | undefined =>
   status?.conditions?.find(({ type }) => type === ANNOUNCED)?.message;
 
+export const standbyOf = ({ status }: Service): string | undefined =>
+  status?.conditions?.find(({ type }) => type === STANDBY)?.message;
+
 /** The Service's other conditions. */
 export const otherConditions = ({ status }: Service) =>
-  (status?.conditions ?? []).filter(({ type }) => type !== ANNOUNCED);
+  (status?.conditions ?? []).filter(({ type }) => type !== ANNOUNCED && type !== STANDBY);
 
 /**
  * Chooses the requested address, else the current one, else the first free one. Returns undefined if none is available.
@@ -111,12 +119,34 @@ export function chooseAnnouncer(
   endpointNodes: ReadonlySet<string> | undefined,
 ): string | undefined {
   const [current = ''] = announcer.split(' ');
-  const eligible = nodes.filter(({ name, state }) => state === 'ready' && endpointNodes?.has(name) !== false);
-  if (eligible.some(({ name }) => name === current)) return announcer;
-  const rank = ({ name }: PoolNode) => hash('sha1', `${key} ${name}`);
-  const [next] = eligible.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+  const eligible = rankEligible(key, nodes, endpointNodes);
+  if (eligible.includes(current)) return announcer;
+  const [next] = eligible;
   const isReleased = current === '' || nodes.some(({ name, state }) => name === current && state === 'silent');
   // With no eligible node, keep recording the one that may still hold the address.
   if (!next) return isReleased ? undefined : announcer;
-  return isReleased ? next.name : `${next.name} after ${current}`;
+  return isReleased ? next : `${next} after ${current}`;
+}
+
+/** Returns the node that {@link chooseAnnouncer} will choose if the announcing one fails, so that the address moves once. */
+export function chooseStandby(
+  { key, announcer }: PooledService,
+  nodes: readonly PoolNode[],
+  endpointNodes: ReadonlySet<string> | undefined,
+): string | undefined {
+  if (announcer === undefined) return undefined;
+  const [current] = announcer.split(' ');
+  return rankEligible(key, nodes, endpointNodes).find((name) => name !== current);
+}
+
+function rankEligible(
+  key: ObjectKey,
+  nodes: readonly PoolNode[],
+  endpointNodes: ReadonlySet<string> | undefined,
+): string[] {
+  return nodes
+    .filter(({ name, state }) => state === 'ready' && endpointNodes?.has(name) !== false)
+    .map(({ name }) => ({ name, rank: hash('sha1', `${key} ${name}`) }))
+    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
+    .map(({ name }) => name);
 }

@@ -5,7 +5,7 @@
 import type { EndpointSlice } from '../kinds/networking/endpoint-slice.js';
 import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.js';
 import type { KubeObject, Service } from '../meta/object.js';
-import { announcerOf, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
+import { announcerOf, GATEWAY_BALANCER, standbyOf } from '../addresses/balancer-pool.js';
 import { IMPORT_LABEL, SOURCE_CLUSTER_LABEL } from '../multicluster/multicluster-service.js';
 import { ipText, parseIp } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
@@ -42,6 +42,8 @@ export interface ServiceItem {
   readonly healthCheckNodePort?: number;
   /** The node that announces the load balancer IP on the local network (schemas/addresses/balancer-pool.ts). */
   readonly announcer?: string;
+  /** The node that announces it while that one does not answer. */
+  readonly standby?: string;
   /** The name of the multi-cluster Service for which this one was derived. */
   readonly imports?: string;
   /** The cluster IPs are forwarded on every port and protocol, and `ports` is a placeholder. */
@@ -93,7 +95,7 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
   name: 'services',
   type: 'services',
   project: (service: KubeObject & Service) => {
-    const item = service.spec && serviceItem(service.spec, service.status, announcerOf(service));
+    const item = service.spec && serviceItem(service.spec, service);
     if (item && service.metadata.labels?.[PROXY_NAME_LABEL] !== undefined) return { ...item, hasOtherProxy: true };
     const imports = service.metadata.labels?.[IMPORT_LABEL];
     if (item && imports) return { ...item, imports };
@@ -121,7 +123,10 @@ function canonical(text: string): string {
 /** The API accepts any number in an EndpointSlice, and the kernel does not. */
 const isUsablePort = ({ port = 0 }: { readonly port?: number | undefined }): boolean => port >= 0 && port <= 65_535;
 
-function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: string | undefined): ServiceItem {
+function serviceItem(spec: ServiceSpec, service: Service): ServiceItem {
+  const { status } = service;
+  const announcer = announcerOf(service);
+  const standby = standbyOf(service);
   const { type = 'ClusterIP', clusterIPs = [], externalIPs = [], loadBalancerSourceRanges = [] } = spec;
   const ingress = type === 'LoadBalancer' ? (status?.loadBalancer?.ingress ?? []) : [];
   const isOwn = ({ ipMode }: { ipMode?: string }) => ipMode === 'Proxy';
@@ -148,7 +153,7 @@ function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: st
     ...(spec.internalTrafficPolicy === 'Local' && { internalPolicy: 'Local' }),
     ...(spec.externalTrafficPolicy === 'Local' && { externalPolicy: 'Local' }),
     ...(spec.healthCheckNodePort && { healthCheckNodePort: spec.healthCheckNodePort }),
-    ...(balancerIPs.length > 0 && announcer && { announcer }),
+    ...(balancerIPs.length > 0 && announcer && { announcer, ...(standby && { standby }) }),
   };
 }
 

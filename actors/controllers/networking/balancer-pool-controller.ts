@@ -22,12 +22,15 @@ import {
   ANNOUNCED,
   announcerOf,
   chooseAnnouncer,
+  chooseStandby,
   otherConditions,
   GATEWAY_BALANCER,
   isInPool,
   type PooledService,
   type PoolNode,
   type PoolSpan,
+  STANDBY,
+  standbyOf,
 } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
@@ -106,14 +109,15 @@ export class BalancerPoolController implements Controller {
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
     const endpointNodes = service.isForGateway ? proxyNodesAmong(nodes) : this.#nodesWithEndpoints(service);
     const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, endpointNodes);
+    const standby = chooseStandby({ ...service, announcer }, nodes, endpointNodes);
     if (address === undefined)
       this.#recordEvent(service, 'Warning', 'SyncLoadBalancerFailed', noAddressMessage(service));
-    if (address === service.address && announcer === service.announcer) return done;
+    if (address === service.address && announcer === service.announcer && standby === service.standby) return done;
     const now = formatTime(this.#context.clock.now());
     await this.#contention.assign(service, listOf(address), () =>
       unlessGone(
         client.updateStatus<Service>('services', key, service.uid, (stored) =>
-          statusWith(stored, address, announcer, now),
+          statusWith(stored, { address, announcer, standby }, now),
         ),
       ),
     );
@@ -176,18 +180,22 @@ function pooledService(pool: readonly PoolSpan[], key: ObjectKey, service: Servi
     wanted: spec.loadBalancerIP || undefined,
     address: first?.ip && isInPool(pool, first.ip) ? first.ip : undefined,
     announcer: announcerOf(service),
+    standby: standbyOf(service),
   };
 }
 
 function statusWith(
   service: Service,
-  address: string | undefined,
-  announcer: string | undefined,
+  { address, announcer, standby }: Pick<PooledService, 'address' | 'announcer' | 'standby'>,
   now: string,
 ): Service['status'] {
-  const others = otherConditions(service);
-  const condition = { type: ANNOUNCED, status: 'True', reason: 'NodeAnswers', lastTransitionTime: now };
-  const conditions = announcer === undefined ? others : [...others, { ...condition, message: announcer }];
+  const naming = (node: string | undefined, type: string, reason: string) =>
+    node === undefined ? [] : [{ type, status: 'True', reason, message: node, lastTransitionTime: now }];
+  const conditions = [
+    ...otherConditions(service),
+    ...naming(announcer, ANNOUNCED, 'NodeAnswers'),
+    ...naming(standby, STANDBY, 'NodeWatches'),
+  ];
   const loadBalancer = address === undefined ? {} : { ingress: [{ ip: address, ipMode: 'VIP' }] };
   return { ...service.status, loadBalancer, conditions };
 }

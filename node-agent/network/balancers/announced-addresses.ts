@@ -1,7 +1,8 @@
 /**
  * Announces the load balancer addresses that the control plane assigns to this node on the local network. Each address
  * is added with a lifetime of a few seconds and renewed after every acknowledged heartbeat. If the machine is
- * partitioned or its agent exits, the kernel therefore removes the address before another node takes it over.
+ * partitioned or its agent exits, the kernel therefore removes the address before the control plane assigns it to
+ * another node. Until then, the address's standby holds it if the machine does not answer.
  */
 import { networkInterfaces } from 'node:os';
 import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
@@ -14,7 +15,9 @@ import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
+import { SocketProbes } from '../../healing/socket-probes.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
+import { AnnouncerWatch } from './announcer-watch.js';
 import { DeliveryTests } from './delivery-tests.js';
 import { peerAnswers } from './peer-answers.js';
 
@@ -37,9 +40,17 @@ export class AnnouncedAddresses {
   /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
   readonly #deliveryTests: DeliveryTests;
+  readonly #announcers: AnnouncerWatch;
 
   constructor(private readonly deps: AnnouncerDependencies) {
     this.#deliveryTests = createDeliveryTests(deps);
+    this.#announcers = new AnnouncerWatch({
+      clock: deps.clock,
+      probes: new SocketProbes(deps.clock),
+      rangeOf: (node) => deps.feeds.subscribe(podRangesFeed).items.get(node),
+      isOnLocalNetwork: (address) => deviceOnLink(address) !== undefined,
+      onChange: () => this.#work(),
+    });
     this.#services = deps.feeds.subscribe(serviceFeed);
     this.#services.onChange(() => this.#work());
     const renew = (sentMs: number) => {
@@ -93,11 +104,16 @@ export class AnnouncedAddresses {
     if (this.#services.position === INITIAL_POSITION) return new Set();
     const now = this.deps.clock.monotonic();
     const requested = new Map<string, boolean>();
-    for (const { announcer = '', balancerIPs = [], gatewayIP } of this.#services.items.values()) {
-      const [node, isAfter] = announcer.split(' ');
-      if (node === this.deps.location.node)
-        for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) requested.set(ip, isAfter !== undefined);
+    const watched = new Set<string>();
+    const own = this.deps.location.node;
+    for (const { announcer = '', standby, balancerIPs = [], gatewayIP } of this.#services.items.values()) {
+      const [node = '', isAfter] = announcer.split(' ');
+      const ips = gatewayIP ? [gatewayIP] : balancerIPs;
+      if (standby === own) watched.add(node);
+      if (node === own) for (const ip of ips) requested.set(ip, isAfter !== undefined);
+      else if (standby === own && this.#announcers.isGone(node)) for (const ip of ips) requested.set(ip, false);
     }
+    this.#announcers.watch(watched);
     for (const address of this.#assignedMs.keys()) if (!requested.has(address)) this.#assignedMs.delete(address);
     for (const address of requested.keys()) if (!this.#assignedMs.has(address)) this.#assignedMs.set(address, now);
     const isOver = (address: string) => now - this.#assignedMs.get(address)! >= ANNOUNCED_MS;
@@ -133,13 +149,15 @@ const interfaces = () =>
 const deviceWith = (address: string): string | undefined =>
   interfaces().find((entry) => entry.address === address)?.device;
 
-/** Returns the interface whose subnet contains the address, or else the one with the machine's own address. */
-function deviceFor(address: string, machine: readonly string[]): string | undefined {
-  const ip = parseIp(address)!;
+/** Returns the interface whose subnet contains the address. */
+function deviceOnLink(address: string): string | undefined {
+  const ip = parseIp(address);
   const isOnLink = (cidr: string | null) => {
     const range = cidr === null ? undefined : parseIpRange(cidr);
-    return range !== undefined && range.bits < 32 && containsIp(range, ip);
+    return ip !== undefined && range !== undefined && range.bits < 32 && containsIp(range, ip);
   };
-  const all = interfaces();
-  return (all.find(({ cidr }) => isOnLink(cidr)) ?? all.find((entry) => machine.includes(entry.address)))?.device;
+  return interfaces().find(({ cidr }) => isOnLink(cidr))?.device;
 }
+
+const deviceFor = (address: string, machine: readonly string[]): string | undefined =>
+  deviceOnLink(address) ?? interfaces().find((entry) => machine.includes(entry.address))?.device;

@@ -83,11 +83,15 @@ async function loadWebImage(machine: LabMachine): Promise<void> {
   });
 }
 
-export async function createWebCluster({ machines }: BareLab, progress: Pick<Progress, 'step'>): Promise<void> {
+export async function createWebCluster(
+  { machines }: BareLab,
+  progress: Pick<Progress, 'step'>,
+  settings: readonly string[] = [],
+): Promise<void> {
   const [first, ...others] = machines as [LabMachine, ...LabMachine[]];
   await progress.step('init and two joins', async () => {
     for (const machine of machines) await loadWebImage(machine);
-    await mustRunOn(first, 'init', '--runtime', 'docker');
+    await mustRunOn(first, 'init', '--runtime', 'docker', ...settings);
     const token = parseJoinToken(await mustRunOn(first, 'machines', 'token', '--control', '--uses', '2'));
     for (const machine of others) await mustRunOn(machine, 'join', token, '--runtime', 'docker');
     await sees(first, ['m1 control', 'm2 control', 'm3 control']);

@@ -29,6 +29,7 @@ import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
 import { parallelJoins } from './parallel-joins.js';
+import { poolFailover } from './pool-failover.js';
 import { powerFailures } from './power-failures.js';
 import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
@@ -72,6 +73,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'new-address-of-three-virtual-ips': newAddressOfThree,
   'non-voting': nonVoting,
   'parallel-joins': parallelJoins,
+  'pool-failover': poolFailover,
   'power-failures': powerFailures,
   'public-address': publicAddress,
   recovery,
@@ -107,6 +109,7 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'false-alarms': 3,
   manual: 3,
   'moving-volumes': 3,
+  'pool-failover': 3,
   'public-address': 3,
   'released-upgrade': 4,
   'returning-node': 3,
@@ -119,6 +122,7 @@ const onEthernet: readonly string[] = [
   'machines-virtual-ips',
   'manual',
   'new-address-of-three-virtual-ips',
+  'pool-failover',
   'recovery-virtual-ips',
   'released-upgrade',
   'repairs-virtual-ips',

@@ -1,7 +1,12 @@
 import test from 'ava';
 import { BalancerPoolController } from '../../../../../actors/controllers/networking/balancer-pool-controller.js';
 import { INGRESS_PROXY_CONDITION, toIngressProxyCondition } from '../../../../../networking/proxy/node-condition.js';
-import { parseBalancerPool, GATEWAY_BALANCER } from '../../../../../schemas/addresses/balancer-pool.js';
+import {
+  announcerOf,
+  parseBalancerPool,
+  GATEWAY_BALANCER,
+  standbyOf,
+} from '../../../../../schemas/addresses/balancer-pool.js';
 import { NETWORK_CONDITION, toNetworkCondition } from '../../../../../networking/services/node-network-condition.js';
 import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aService } from './reachable-pods.js';
@@ -88,4 +93,24 @@ test('the controller stops assigning and announcing after another one replaces i
   };
   t.is((await overwrite()).loadBalancer.ingress[0].ip, '192.0.2.200');
   t.deepEqual(await overwrite(), { loadBalancer, conditions: [] });
+});
+
+test('the standby of an address is the node that gets it when its announcer fails', async (t) => {
+  const pool = parseBalancerPool('192.0.2.200-192.0.2.209');
+  if (typeof pool === 'string') return t.fail(pool);
+  const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
+  const names = ['one', 'two', 'three', 'four', 'five'];
+  stage.store.put('nodes', aNode('a'));
+  for (const name of names) stage.store.put('services', aService(name, { type: 'LoadBalancer' }));
+  await stage.start(controller);
+  const servicesWith = async (...nodes: object[]) => {
+    for (const node of nodes) stage.store.put('nodes', node);
+    await stage.run(controller);
+    return names.map((name) => stage.get('services', 'default', name) as never);
+  };
+  t.true((await servicesWith()).every((service) => standbyOf(service) === undefined));
+  const standbys = (await servicesWith(aNode('b'), aNode('c'), aNode('d'))).map(standbyOf);
+  const after = await servicesWith(aNode('a', 'Unknown'));
+  t.deepEqual(after.map(announcerOf), standbys);
+  t.true(after.every((service) => ![undefined, 'a', announcerOf(service)].includes(standbyOf(service))));
 });
