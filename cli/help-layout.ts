@@ -1,5 +1,6 @@
 /** The layout of `--help`: its width, and the headings under which commands and flags are listed. */
-import { type Command, Help } from 'commander';
+import { type Command, Help, Option } from 'commander';
+import { shownName } from './command-names.js';
 
 const WIDTH_MAX = 100;
 /** Narrower terminals wrap the lines themselves. */
@@ -8,49 +9,35 @@ const WIDTH_MIN = 80;
 const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Single-node cluster commands:': ['up', 'down', 'status', 'test-cluster'],
-  'Workload commands:': [
-    'dashboard',
-    'k',
-    'stack',
-    'image',
-    'volume',
-    'helm',
-    'addon',
-    'extension',
-    'logs',
+  'Cluster commands:': ['up', 'down', 'restart', 'status', 'settings'],
+  'Application commands:': ['k', 'stack', 'helm', 'dashboard', 'addon', 'volume', 'image', 'extension'],
+  'Troubleshooting commands:': [
     'problems',
+    'logs',
+    'doctor',
     'top',
+    'monitoring',
+    'explain-placement',
+    'network',
+    'edge',
+    'support-bundle',
   ],
   'Multi-node cluster commands:': [
     'init',
     'join',
     'machines',
-    'enrolment',
-    'sites',
-    'settings',
     'upgrade',
-    'shards',
     'change-address',
     'change-runtime',
-    'run',
+    'shards',
     'reset',
   ],
-  'Multi-cluster commands:': ['federation'],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
+  'Testing commands:': ['test-cluster', 'chaos', 'actors'],
+  'Edge site and multi-cluster commands:': ['sites', 'enrolment', 'federation'],
   'Security commands:': ['user', 'access', 'certs'],
-  'Troubleshooting commands:': [
-    'doctor',
-    'support-bundle',
-    'explain-placement',
-    'monitoring',
-    'network',
-    'edge',
-    'actors',
-    'chaos',
-  ],
-  'Manual installation commands:': ['host', 'gateway', 'node', 'keeper', 'rights'],
   'Other commands:': ['completion', 'version'],
+  'Internal process and manual installation commands:': ['run', 'host', 'gateway', 'node', 'keeper', 'rights'],
 };
 
 /** For the server processes. Flags that match no pattern are the everyday ones, which are listed first. */
@@ -74,12 +61,23 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
 export const CLUSTER_OPTIONS = 'Cluster options:';
 const HEADINGS = [...Object.keys(COMMAND_GROUPS), CLUSTER_OPTIONS, ...Object.keys(FLAG_GROUPS)];
 const defaultHelp = Help.prototype;
+const COMMAND_ORDER = Object.values(COMMAND_GROUPS).flat();
+
+export const HELP_ALL = '--help-all';
+
+/** As a flag of its own, `--help-all` would be taken by the first command of the line instead of the last. */
+class HelpOption extends Option {
+  /** Commander asks this of each argument that no other flag has taken. */
+  is(argument: string): boolean {
+    return [this.short, this.long, HELP_ALL].includes(argument);
+  }
+}
 
 /** Call before adding subcommands, which inherit the layout. */
 export function withHelpLayout(program: Command): Command {
   const widthOf = ({ columns }: NodeJS.WriteStream) => Math.max(WIDTH_MIN, Math.min(columns || WIDTH_MAX, WIDTH_MAX));
   return program
-    .helpOption('-h, --help', 'Show this help')
+    .addHelpOption(new HelpOption('-h, --help', 'Show this help'))
     .configureOutput({ getOutHelpWidth: () => widthOf(process.stdout), getErrHelpWidth: () => widthOf(process.stderr) })
     .configureHelp({
       longestOptionTermLength: (command, help) =>
@@ -112,4 +110,29 @@ export function withHelpGroups(program: Command): Command {
     }
   }
   return program;
+}
+
+/** Lists the commands in the order of their groups, each under one name. */
+export function showCommandNames(program: Command): void {
+  const rankOf = (command: Command): number => COMMAND_ORDER.indexOf(command.name());
+  program.configureHelp({
+    ...program.configureHelp(),
+    subcommandTerm(command) {
+      return defaultHelp.subcommandTerm.call(this, command).replace(/^\S+/, shownName(command.name()));
+    },
+    visibleCommands() {
+      return defaultHelp.visibleCommands.call(this, program).toSorted((a, b) => rankOf(a) - rankOf(b));
+    },
+  });
+  for (const command of program.commands) showUsageAs(command, shownName(command.name()));
+}
+
+function showUsageAs(command: Command, name: string): void {
+  command.configureHelp({
+    ...command.configureHelp(),
+    commandUsage() {
+      return defaultHelp.commandUsage.call(this, command).replace(/ \S+/, ` ${name}`);
+    },
+  });
+  for (const inner of command.commands) showUsageAs(inner, name);
 }

@@ -2,6 +2,7 @@
 import { Argument, type Command, Option } from 'commander';
 import { examples } from '../server/process/command-line.js';
 import { parseDirectory } from '../server/flags/shared-flags.js';
+import { addOtherNames } from './command-names.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addAddon } from './commands/addon/addon-command.js';
 import { addBackup } from './commands/backup/backup-command.js';
@@ -76,6 +77,7 @@ export function addOtherCommands(program: Command, word: string): void {
   addIngressProxy(program);
   addChaos(program);
   addAboutTroupe(program);
+  addOtherNames(program);
 }
 
 function addPermissions(program: Command): void {
@@ -98,7 +100,7 @@ function addPermissions(program: Command): void {
     .option('--no-allow-chaos', 'Revoke the permission to inject faults')
     .addHelpText(
       'after',
-      examples('rights', [
+      examples('permissions', [
         '--out /etc/troupe/rights --hosts 3 --gateways 2 --nodes a,b,c',
         '--out /etc/troupe/rights --nodes d --remove node.a',
       ]),

@@ -5,6 +5,7 @@ import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withFleetFlag } from '../../flags/shared-flags.js';
 import { addClaimCommands, parseSnapshotId } from './claim-commands.js';
+import type { OwnClusterOptions } from './own-cluster.js';
 import { Progress } from '../../../server/process/progress.js';
 
 const withOwnCluster = (command: Command): Command =>
@@ -26,7 +27,7 @@ export function addBackup(program: Command): void {
   const backup = program
     .command('backup')
     .helpCommand(false)
-    .usage('[options] <file> | <command>')
+    .usage('<command>')
     .enablePositionalOptions()
     .hook('preSubcommand', (own, command) => {
       if (Object.keys(own.opts()).some((name) => own.getOptionValueSource(name) === 'cli'))
@@ -37,21 +38,9 @@ export function addBackup(program: Command): void {
     .description('Back up the cluster to a file, or with its volumes on a schedule')
     .addHelpText(
       'after',
-      examples('backup', ['/var/backups/troupe', 'enable /mnt/backups --recovery-file shop.recovery']),
+      examples('backup', ['save /var/backups/troupe', 'enable /mnt/backups --recovery-file shop.recovery']),
     );
-  withOwnCluster(backup)
-    .argument(
-      '<file>',
-      'File to create, with all objects and secrets but no volumes. Write ./list for a name that is also a command',
-    )
-    .action(async (file, options) => {
-      const { checkFileName, saveFile } = await import('./save-file.js');
-      checkFileName(
-        file,
-        backup.commands.map((command) => command.name()),
-      );
-      await saveFile(file, options);
-    });
+  addSave(backup);
   addPolicyCommands(backup);
   addClaimCommands(backup, withCredentialFlags);
   backup
@@ -63,6 +52,27 @@ export function addBackup(program: Command): void {
   withOwnCluster(backup.command('export-for-agent', { hidden: true })).action(async (options) =>
     (await import('./export-cluster.js')).exportCluster(options),
   );
+}
+
+function addSave(backup: Command): void {
+  const saveUnlessMistyped = async (file: string, options: OwnClusterOptions): Promise<void> => {
+    const { checkFileName, saveFile } = await import('./save-file.js');
+    checkFileName(
+      file,
+      backup.commands.map((command) => command.name()),
+    );
+    await saveFile(file, options);
+  };
+  withOwnCluster(backup).argument('<file>').action(saveUnlessMistyped);
+  withOwnCluster(backup.command('save'))
+    .description('Save all objects and secrets, but no volumes, to a file')
+    .usage('[options] <file>')
+    .argument('[file]', 'File to create')
+    .action(async (file: string | undefined, options: OwnClusterOptions) => {
+      // Released scripts may write a file with this name.
+      if (file === undefined) return saveUnlessMistyped('save', options);
+      await (await import('./save-file.js')).saveFile(file, options);
+    });
 }
 
 function addPolicyCommands(backup: Command): void {

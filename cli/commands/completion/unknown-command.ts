@@ -36,11 +36,14 @@ const kubectlCommands = [
 /** Command names of kind, k3s, minikube and Docker, mapped to Troupe's. */
 const otherToolsCommands: Readonly<Record<string, string>> = {
   start: 'up',
-  restart: 'up',
   create: 'up',
   cluster: 'up',
   server: 'up',
-  agent: 'node',
+  agent: 'join',
+  deploy: 'stack',
+  ingress: 'ingress-proxy',
+  update: 'upgrade',
+  ui: 'dashboard',
   stop: 'down',
   destroy: 'down',
   uninstall: 'down',
@@ -70,6 +73,6 @@ export function describeUnknownCommand(word: string, commands: readonly string[]
     return `${word} is a kubectl command; to install kubectl, see https://kubernetes.io/docs/tasks/tools/`;
   const near =
     (Object.hasOwn(otherToolsCommands, word) && otherToolsCommands[word]) || nearestWord(word.slice(0, 50), commands);
-  const hint = near ? `did you mean ${commandText(near)}?` : `${commandText('', '--help')} lists all commands`;
+  const hint = near ? `did you mean ${commandText(near)}?` : `${commandText('', '--help-all')} lists all commands`;
   return `unknown command ${JSON.stringify(word)}; ${hint}`;
 }

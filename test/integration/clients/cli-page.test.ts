@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import { runTroupe } from '../../harness/cluster/troupe-process.js';
 import { cliPage, cliPageFile, readHelps } from '../manual/cli-page/cli-page.js';
 
 const helps = readHelps();
@@ -23,13 +24,28 @@ test('all help fits in 100 columns', async (t) => {
   );
 });
 
-test('every command is listed under a task, and `up` starts with a few flags', (t) => {
-  const [, top = '', up = ''] = readFileSync(cliPageFile, 'utf8').split('\n## ');
-  t.regex(top, /^Single-node cluster commands:\n {2}up /m);
+test('every command is listed under a task', async (t) => {
+  const [, top] = (await helps)[0]!;
+  t.regex(top, /^Cluster commands:\n {2}up /m);
   t.notRegex(top, /^Commands:/m);
-  const flags = up
-    .split('\n\n')
-    .find((part) => part.startsWith('Options:'))!
-    .match(/^ {2}-/gm)!;
-  t.true(flags.length <= 12, 'give the new flag a heading in cli/help-layout.ts');
+});
+
+test('--help shows about twenty commands, and a dozen flags of each', async (t) => {
+  const short = await readHelps('--help');
+  t.true(short[0]![1].match(/^ {2}[a-z]/gm)!.length <= 22);
+  const countFlags = (text: string) => text.match(/^ {2}-(?!h,|-help-all)/gm)?.length ?? 0;
+  t.deepEqual(
+    short.flatMap(([command, text]) => (countFlags(text) > 12 ? command : [])),
+    [],
+    'name the usual flags in cli/short-help.ts',
+  );
+});
+
+test('the built command prints both kinds of help', async (t) => {
+  const printed = async (line: string) => (await runTroupe(line.split(' '))).stdout;
+  const [full, short] = [new Map(await helps), new Map(await readHelps('--help'))];
+  t.is(await printed('--help-all'), full.get('troupe')!);
+  t.is(await printed('stack deploy --dry-run --help-all'), full.get('troupe stack deploy')!);
+  t.is(await printed('help'), short.get('troupe')!);
+  t.is(await printed('up --help'), short.get('troupe up')!);
 });

@@ -5,9 +5,13 @@ const commandAliases = {
   nodes: 'machines',
   machine: 'machines',
   'nodes delete': 'machines remove',
-  'ingress-proxy logs': 'edge log',
-  permissions: 'rights',
-  'failover-manager': 'keeper',
+  'edge logs': 'ingress-proxy log',
+  rights: 'permissions',
+  keeper: 'failover-manager',
+  node: 'node-agent',
+  'node-agent': 'node-agent',
+  run: 'supervisor',
+  'compose up': 'stack deploy',
   'users delete': 'user remove',
   'chaos stop': 'chaos calm',
 };
@@ -16,7 +20,7 @@ const helpOf = async (command: string) => (await runTroupe([...command.split(' '
 
 test('an alias selects the command that it stands for', async (t) => {
   for (const [alias, command] of Object.entries(commandAliases))
-    t.true((await helpOf(alias)).startsWith(`Usage: troupe ${command}|`), alias);
+    t.regex(await helpOf(alias), new RegExp(`^Usage: troupe ${command}[| ]`), alias);
   t.regex(await helpOf('nodes token'), /^ {2}--control-plane, --control /m);
 });
 

@@ -28,7 +28,7 @@ test('the closest command is found, and none for a dissimilar word', (t) => {
 test('an unknown command gets a one-line error with a suggestion', (t) => {
   t.regex(describeUnknownCommand('stauts', commands), /^unknown command "stauts"; did you mean .*status\?$/);
   t.regex(describeUnknownCommand('stop', commands), /did you mean .*down\?$/);
-  t.regex(describeUnknownCommand('constructor', commands), /--help lists all commands$/);
+  t.regex(describeUnknownCommand('constructor', commands), /--help-all lists all commands$/);
   t.regex(
     describeUnknownCommand('frobnicate', commands),
     /^unknown command "frobnicate"; .*--help lists all commands$/,

@@ -1,7 +1,10 @@
-/** Generates the command reference from the `--help` output of every command. */
-import { execFile } from 'node:child_process';
+/** Generates the command reference from the `--help-all` output of every command. */
 import path from 'node:path';
-import { promisify } from 'node:util';
+import type { Command } from 'commander';
+import { shownName } from '../../../../cli/command-names.js';
+import { createClientCommand } from '../../../../cli/commands/k/main.js';
+import { createProgram } from '../../../../cli/create-program.js';
+import { prepareHelp } from '../../../../cli/prepare-help.js';
 import { root } from '../../../harness/source-rules.js';
 import { sectionOf } from './command-section.js';
 
@@ -9,7 +12,7 @@ export const cliPageFile = path.join(root, 'docs', 'reference', 'cli.md');
 
 const INTRODUCTION = `# Commands and flags
 
-\`npm run docs:cli\` generates this page from \`--help\`, which every command takes. A flag that several
+\`npm run docs:cli\` generates this page from \`--help-all\`, which every command takes. A flag that several
 commands share is described once, and the others link to it.
 `;
 
@@ -20,18 +23,30 @@ export function cliPage(helps: readonly Help[]): string {
   return INTRODUCTION + helps.map(([command, text]) => sectionOf(command, text, owners)).join('');
 }
 
-/** The help of a command and of all commands below it. */
-export async function readHelps(words: readonly string[] = []): Promise<Help[]> {
-  const main = path.join(root, 'build', 'bundle', 'main.js');
-  const { stdout: help } = await promisify(execFile)(process.execPath, [main, ...words, '--help'], { cwd: root });
-  const helps: Help[] = [[['troupe', ...words].join(' '), help]];
-  const depthMax = words[0] === 'upgrade' || words[1] === 'rehearse' ? 3 : 2;
-  for (const name of words.length < depthMax ? subcommandsIn(help) : [])
-    helps.push(...(await readHelps([...words, name])));
-  return helps;
+/** What `flag` prints for each command. A process for each would take minutes in all. */
+export async function readHelps(flag = '--help-all'): Promise<Help[]> {
+  const program = prepareHelp(await createProgram(flag), [flag]);
+  const client = createClientCommand(() => {});
+  const commands = program.commands.toSorted((a, b) => positionIn(program, a) - positionIn(program, b));
+  return [
+    ['troupe', printedHelp(program)],
+    ...commands.flatMap((command) =>
+      helpsBelow(command.name() === 'k' ? client : command, `troupe ${shownName(command.name())}`),
+    ),
+  ];
 }
 
-function subcommandsIn(help: string): string[] {
-  const lists = help.split('\n\n').filter((part) => !/^(Arguments|Examples):/.test(part));
-  return [...lists.join('\n').matchAll(/^ {2}([a-z][a-z-]*)(?:\|\S+)?(?: [[<]\S+)* {2}/gm)].map(([, name]) => name!);
+const positionIn = (program: Command, command: Command): number =>
+  program.createHelp().visibleCommands(program).indexOf(command);
+
+function helpsBelow(command: Command, line: string): Help[] {
+  const visible = command.createHelp().visibleCommands(command);
+  const inner = command.commands.filter((one) => visible.includes(one));
+  return [[line, printedHelp(command)], ...inner.flatMap((one) => helpsBelow(one, `${line} ${one.name()}`))];
+}
+
+function printedHelp(command: Command): string {
+  let text = '';
+  command.configureOutput({ writeOut: (part) => (text += part), getOutHelpWidth: () => 100 }).outputHelp();
+  return text;
 }

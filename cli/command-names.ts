@@ -1,0 +1,33 @@
+/** The names under which commands are shown, and other words that select them. */
+import type { Command } from 'commander';
+
+/** The released names stay, because units, scripts and older machines use them. */
+const SHOWN_NAMES: ReadonlyMap<string, string> = new Map([
+  ['edge', 'ingress-proxy'],
+  ['keeper', 'failover-manager'],
+  ['node', 'node-agent'],
+  ['rights', 'permissions'],
+  ['run', 'supervisor'],
+]);
+
+const DEFINED_NAMES: ReadonlyMap<string, string> = new Map([
+  ...Array.from(SHOWN_NAMES, ([defined, shown]) => [shown, defined] as const),
+  ['compose', 'stack'],
+  ['stacks', 'stack'],
+  ['backups', 'backup'],
+  ['site', 'sites'],
+]);
+
+/** Takes the name of a top-level command's definition. */
+export const shownName = (name: string): string => SHOWN_NAMES.get(name) ?? name;
+
+/** Returns the name of the definition that a command line's first word selects. */
+export const definedName = (word: string): string => DEFINED_NAMES.get(word) ?? word;
+
+/** Lets completion and suggestions know the other words. Call after adding the commands. */
+export function addOtherNames(program: Command): void {
+  for (const [word, name] of DEFINED_NAMES) {
+    const command = program.commands.find((one) => one.name() === name)!;
+    if (!command.aliases().includes(word)) command.alias(word);
+  }
+}
