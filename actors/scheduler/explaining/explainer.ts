@@ -140,15 +140,24 @@ export class Explainer {
     }));
   }
 
+  /** A restarted bidder has no nodes, and there may never be a call for bids that reveals this. */
   async #queryPool(pool: Pool, call: CallForExplanation): Promise<PoolAnswer> {
-    const { pools: manager } = this.dependencies;
-    if (!manager.isAssigned(pool)) return { pool, bid: undefined };
-    try {
-      const bid: BidExplanation = await manager.bidder(pool).explain(call, TIMEOUT_MS);
-      return { pool, bid: bid.kind === 'explained' ? bid : undefined };
-    } catch {
-      return { pool, bid: undefined };
+    let bid = await this.#askBidder(pool, call);
+    if (bid?.kind === 'unassigned') {
+      this.dependencies.pools.onNotBound(pool);
+      bid = await this.#askBidder(pool, call);
     }
+    return { pool, bid: bid?.kind === 'explained' ? bid : undefined };
+  }
+
+  async #askBidder(pool: Pool, call: CallForExplanation): Promise<BidExplanation | undefined> {
+    const { pools: manager } = this.dependencies;
+    await manager.waitForAssignments([pool]);
+    if (!manager.isAssigned(pool)) return undefined;
+    return manager
+      .bidder(pool)
+      .explain(call, TIMEOUT_MS)
+      .catch(() => undefined);
   }
 }
 

@@ -142,3 +142,12 @@ test('nodes of a pool that does not respond are counted separately', async (t) =
     ['declines', 'silent'],
   );
 });
+
+test('a dry run reaches the nodes of a bidder that has restarted since the last auction', async (t) => {
+  const hall = await open(aNode('n1'), aNode('n2'));
+  hall.put('pods', aPod('web', { cpu: '1' }));
+  await hall.settle();
+  hall.bidders.get('pool-1')!.stop();
+  hall.bidders.delete('pool-1');
+  t.like((await explain(hall, 'web')).now, { fitting: 2, silentNodes: 0 });
+});
