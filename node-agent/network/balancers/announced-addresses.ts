@@ -18,6 +18,7 @@ import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { SocketProbes } from '../../healing/socket-probes.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 import { AnnouncerWatch } from './announcer-watch.js';
+import { AnnouncingLease } from './announcing-lease.js';
 import { DeliveryTests } from './delivery-tests.js';
 import { peerAnswers } from './peer-answers.js';
 
@@ -34,8 +35,7 @@ export class AnnouncedAddresses {
   readonly #held = new Map<string, string>();
   /** Address → when it was assigned to this node. */
   readonly #assignedMs = new Map<string, number>();
-  /** When the last acknowledged heartbeat was sent. */
-  #sentMs = Number.NEGATIVE_INFINITY;
+  readonly #lease = new AnnouncingLease();
   #working: Promise<void> = Promise.resolve();
   /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
@@ -54,7 +54,7 @@ export class AnnouncedAddresses {
     this.#services = deps.feeds.subscribe(serviceFeed);
     this.#services.onChange(() => this.#work());
     const renew = (sentMs: number) => {
-      this.#sentMs = sentMs;
+      this.#lease.renew(sentMs);
       this.#work();
     };
     // An address expires sooner than a site's next heartbeat would renew it.
@@ -121,7 +121,8 @@ export class AnnouncedAddresses {
   }
 
   async #hold(address: string): Promise<void> {
-    const endMs = this.#sentMs + ANNOUNCED_MS;
+    const { endMs, mayAddAddresses } = this.#lease;
+    if (!mayAddAddresses && !deviceWith(address)) return;
     const device = this.#held.get(address) ?? deviceWith(address) ?? deviceFor(address, this.deps.location.addresses);
     if (endMs <= this.deps.clock.monotonic() || device === undefined) return;
     if (await this.#addresses().hold({ address, interface: device }, endMs)) this.#held.set(address, device);

@@ -1,5 +1,6 @@
 /** A load balancer address from the pool keeps answering when the machine that holds it loses its power, and returns. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { announcerOf, standbyOf } from '../../../../schemas/addresses/balancer-pool.js';
 import type { Service } from '../../../../schemas/meta/object.js';
@@ -15,6 +16,8 @@ import { BALANCER_PORT, createWebCluster } from '../../../harness/lab/web-cluste
 const FAILING_MAX_MS = 10_000;
 /** Long enough for the control plane to assign the address to its standby. */
 const OUTAGE_MS = 45_000;
+/** Several heartbeats of the returned machine. */
+const RETURN_MS = 20_000;
 
 const readService = async (machine: LabMachine): Promise<Service> =>
   JSON.parse(await runClient(machine, 'get', 'service', 'web', '-o', 'json')) as Service;
@@ -44,6 +47,10 @@ export const poolFailover: Scenario = async (lab, progress) => {
     assert.equal(announcerOf(await readService(standby))?.split(' ')[0], standby.plan.name);
     victim.powerOn();
     await progress.step('it returns', () => sees(standby, ['m1 control', 'm2 control', 'm3 control']));
+    await pause(RETURN_MS);
+    const log = readFileSync(victim.fileIn('var/lib/troupe-machine/node/node.log'), 'utf8');
+    const acquisitions = log.split('\n').filter((line) => line.includes('acquired the virtual IP'));
+    assert.equal(acquisitions.length, 1, 'the returned machine took the address back');
     const failures = (await load.requests(true)).filter(({ isOk }) => !isOk);
     const lastMs = Math.max(0, ...failures.map(({ startMs }) => startMs - failedMs));
     progress.print(`  the last failed request started after ${(lastMs / 1_000).toFixed(1)} s`);

@@ -1,12 +1,12 @@
 /** Holds the site's address on the interface whose subnet contains it. */
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
-import type { Clock } from '../../runtime/process/clock.js';
-import type { Logger } from '../../runtime/process/logger.js';
-import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../schemas/sites/neighbors.js';
-import { peerAnswers } from '../network/balancers/peer-answers.js';
-import { LeasedAddresses } from '../network/leased-addresses/leased-addresses.js';
-import type { AddressHolder } from './site-network.js';
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { Logger } from '../../../runtime/process/logger.js';
+import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../../schemas/sites/neighbors.js';
+import { peerAnswers } from '../balancers/peer-answers.js';
+import { LeasedAddresses } from './leased-addresses.js';
+import type { AddressHolder } from '../../healing/site-network.js';
 
 /** A machine on the same network answers much sooner. */
 const PROBE_MS = 1_000;
