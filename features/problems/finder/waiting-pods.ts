@@ -1,11 +1,14 @@
-/** Finds the pods that wait for a machine that has stopped reporting, because they have data or a fixed identity. */
+/** Finds the pods that wait for a machine that has stopped reporting, because they have data or must not run twice. */
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { findingsOf } from '../../../schemas/sites/neighbor-condition.js';
 import { isOutOfService } from '../../../schemas/kinds/core/node-failure.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
+import { NO_SPARE_ANNOTATION } from '../../../schemas/kinds/pod/spares.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import {
   controllerOf,
+  keyOf,
+  type KubeObject,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -76,6 +79,21 @@ const waitsForRelease = (node: Node): Finding =>
     command: releaseCommand(node),
   });
 
+async function lookUpOwner(scope: ProblemScope, type: string, object: KubeObject): Promise<KubeObject | undefined> {
+  const reference = controllerOf(object);
+  const owner = reference && (await scope.lookup(type, keyOf(object.metadata.namespace, reference.name)));
+  return owner?.metadata.uid === reference?.uid ? owner : undefined;
+}
+
+/** Such a pod stays until its toleration ends. A Recreate rollout even waits for it to be gone, without end. */
+async function blocksReplacement(scope: ProblemScope, pod: Pod): Promise<boolean> {
+  const set = await lookUpOwner(scope, 'replicasets.apps', pod);
+  const deployment = set && (await lookUpOwner(scope, 'deployments.apps', set));
+  const isRecreated = deployment?.['spec'].strategy?.type === 'Recreate' && deployment['spec'].replicas !== 0;
+  if (pod.metadata.deletionTimestamp) return isRecreated && set?.['spec'].replicas === 0;
+  return isRecreated || [pod, deployment].some((one) => one?.metadata.annotations?.[NO_SPARE_ANNOTATION] !== undefined);
+}
+
 async function findWait(scope: ProblemScope, pod: Pod, lost: ReadonlyMap<string, Node>): Promise<Finding | undefined> {
   const owner = controllerOf(pod)?.kind;
   if (hasFinished(pod) || owner === 'DaemonSet') return undefined;
@@ -86,7 +104,8 @@ async function findWait(scope: ProblemScope, pod: Pod, lost: ReadonlyMap<string,
   if (!node || node.spec?.taints?.some(isOutOfService)) return undefined;
   // Other controllers have replaced a deleted pod already.
   const hasVolume = claimsOf(pod).length > 0 && !pod.metadata.deletionTimestamp;
-  return owner === 'StatefulSet' || hasVolume ? waitsForRelease(node) : undefined;
+  const waits = owner === 'StatefulSet' || hasVolume || (await blocksReplacement(scope, pod));
+  return waits ? waitsForRelease(node) : undefined;
 }
 
 export async function findWaitingPods(scope: ProblemScope): Promise<[CacheEntry, Finding][]> {

@@ -1,5 +1,6 @@
 import test, { type ExecutionContext } from 'ava';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import { findWaitingPods } from '../../../../../features/problems/finder/waiting-pods.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { RELEASE_TAINT } from '../../../../../schemas/kinds/core/node-failure.js';
 import { DIRECTORY_NODES, DIRECTORY_PROVISIONER } from '../../../../../schemas/kinds/storage/directory-volumes.js';
@@ -80,4 +81,34 @@ test('a lost neighbor is a problem of its watcher only if it is Ready, and only 
   t.regex(problems[0]!.cause, /no answer from a/);
   t.deepEqual(await findProblems(t, 'NeighborUnreachable', nodes, 30_000), []);
   t.deepEqual(await findProblems(t, 'NeighborUnreachable', [dead, watcher]), []);
+});
+
+test('a pod that must not run twice waits for the release of a dead machine', async (t) => {
+  const pod = aPod('till', 'ReplicaSet');
+  pod.metadata.annotations = { 'troupe.dev/no-spare': 'true' };
+  const [problem] = await findProblems(t, 'WaitsForMachine', [dead, pod]);
+  t.is(problem?.command, 'troupe machines release a');
+});
+
+test('a terminating pod waits for the release only if a Recreate rollout waits for it', async (t) => {
+  const countWaiting = async (strategy: string, setReplicas: number, deletionTimestamp?: string) => {
+    const pod = aPod('till', 'ReplicaSet');
+    Object.assign(pod.metadata, { deletionTimestamp });
+    const owners: Record<string, object> = {
+      'replicasets.apps': { metadata: { ...pod.metadata, uid: 'till' }, spec: { replicas: setReplicas } },
+      'deployments.apps': { metadata: { uid: 'till' }, spec: { replicas: 1, strategy: { type: strategy } } },
+    };
+    const scope = {
+      listLookup: async () => [
+        { name: 'a', object: { ...dead, metadata: { name: 'a', creationTimestamp: '2026-01-01T00:00:00Z' } } },
+      ],
+      list: async () => [{ object: pod }],
+      lookup: async (type: string) => owners[type],
+    };
+    return (await findWaitingPods(scope as never)).length;
+  };
+  t.is(await countWaiting('Recreate', 1), 1);
+  t.is(await countWaiting('Recreate', 0, '2026-01-01T00:00:00Z'), 1);
+  t.is(await countWaiting('Recreate', 1, '2026-01-01T00:00:00Z'), 0);
+  t.is(await countWaiting('RollingUpdate', 0, '2026-01-01T00:00:00Z'), 0);
 });
