@@ -7,7 +7,7 @@ export type FastReplacement = 'on' | 'off';
 /** The namespace has this annotation while `--fast-replacement` is on, so that a rehearsal can read the setting. */
 export const FAST_REPLACEMENT = { namespace: 'kube-system', annotation: `${STATE_PREFIX}fast-replacement` } as const;
 
-/** On a Node: how many pods with spread constraints were moved away from it, as `OWNER_UID=COUNT,…`. */
+/** On a Node: how many pods with spread constraints were moved away from it, as `NAMESPACE/WORKLOAD=COUNT,…`. */
 export const MOVED_PODS_ANNOTATION = `${STATE_PREFIX}moved-pods`;
 
 /** The taint of `troupe machines release`. Because of its value, it is removed when the node is Ready again. */

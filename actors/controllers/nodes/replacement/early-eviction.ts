@@ -9,7 +9,7 @@ import { unlessGone } from '../../write-errors.js';
 import { podReference, type PolicyContext, RECHECK_MS } from '../sites/policy-context.js';
 import { type ExplainPlacement, hasOtherNode, isCandidate } from '../sites/replaceable.js';
 import { readMovable } from './movable-workload.js';
-import { addMovedPods } from './moved-pods.js';
+import { addMovedPods, workloadOf } from './moved-pods.js';
 
 /** The scheduler may not have seen the node's taint yet, or may itself be recovering from the failure. */
 const RETRY_MIN_MS = 500;
@@ -74,7 +74,7 @@ export class EarlyEviction {
   /** Ignores disruption budgets, as taints do: these pods are down already, and a budget would only keep them down. */
   async #move(moves: readonly Move[], node: NodeItem, client: ResourceClient): Promise<void> {
     const spread = moves.filter(({ isSpread }) => isSpread);
-    const counts = spread.map(({ pods }) => [pods[0]!.controller!.uid, pods.length] as const);
+    const counts = spread.map(({ pods }) => [workloadOf(pods[0]!), pods.length] as const);
     await addMovedPods(node, counts, client);
     const message = `Node ${node.name} has failed, and another node can run the pod`;
     const evict = async (pod: PodItem): Promise<void> => {

@@ -9,9 +9,9 @@ import { tryEvict } from '../../../../runtime/writes/try-evict.js';
 import type { NodeItem } from '../../node-view.js';
 import { isActive, isAvailable, type PodItem } from '../../pod-view.js';
 import { podReference, type PolicyContext, RECHECK_MS } from '../sites/policy-context.js';
-import type { ExplainPlacement } from '../sites/replaceable.js';
+import { type ExplainPlacement, isCandidate } from '../sites/replaceable.js';
 import { readOwner } from './movable-workload.js';
-import { addMovedPods, parseMovedPods } from './moved-pods.js';
+import { addMovedPods, parseMovedPods, workloadOf } from './moved-pods.js';
 
 /** A machine that crashes again soon after it boots gets no pods back. */
 const STABLE_MS = 60_000;
@@ -52,18 +52,21 @@ export class SpreadRestorer {
     this.#readySinceMs.set(node.name, sinceMs);
     if (nowMs < sinceMs + STABLE_MS) return again(sinceMs + STABLE_MS - nowMs);
     const steps = new Set<Step>();
-    for (const [owner, count] of parseMovedPods(node.movedPods)) {
-      const step = nowMs > sinceMs + GIVE_UP_MS ? 'finished' : await this.#restore(owner, node, client);
-      if (step !== 'waiting') await addMovedPods(node, [[owner, step === 'moved' ? -1 : -count]], client);
+    for (const [workload, count] of parseMovedPods(node.movedPods)) {
+      const step = nowMs > sinceMs + GIVE_UP_MS ? 'finished' : await this.#restore(workload, node, client);
+      if (step !== 'waiting') await addMovedPods(node, [[workload, step === 'moved' ? -1 : -count]], client);
       steps.add(step);
     }
     if (steps.has('moved')) return again(NEXT_MOVE_MS);
     return steps.has('waiting') ? again(RECHECK_MS) : done;
   }
 
-  async #restore(owner: string, node: NodeItem, client: ResourceClient): Promise<Step> {
-    const pods = this.#activePodsOf(owner);
+  async #restore(workload: string, node: NodeItem, client: ResourceClient): Promise<Step> {
+    const pods = this.#activePodsOfWorkload(workload);
     if (pods.length === 0) return 'finished';
+    const owner = pods[0]!.controller!.uid;
+    const isRollingOut = pods.some(({ controller }) => controller!.uid !== owner);
+    if (isRollingOut) return 'waiting';
     const { replicas = 1, minReadySeconds = 0 } = (await readOwner(pods[0]!, client))?.['spec'] ?? {};
     if (replicas < 2) return 'finished';
     // The scheduler would not choose the node yet, as while it is cordoned or its network is starting.
@@ -80,6 +83,11 @@ export class SpreadRestorer {
       return 'moved';
     }
     return 'finished';
+  }
+
+  #activePodsOfWorkload(workload: string): PodItem[] {
+    const neighbors = this.context.pods.by('namespace', workload.split('/')[0]!);
+    return [...neighbors].filter((pod) => isCandidate(pod) && workloadOf(pod) === workload);
   }
 
   #activePodsOf(owner: string): PodItem[] {

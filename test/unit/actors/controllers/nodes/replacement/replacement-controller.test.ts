@@ -49,10 +49,12 @@ class Rack {
     return this;
   }
 
-  addPod(nodeName: string): void {
+  /** With `hash`, the pod is of a later ReplicaSet of the same Deployment. */
+  addPod(nodeName: string, hash?: string): void {
     const { store } = this.stage;
-    const ownerReferences = [controllerRef(this.stage.get('replicasets.apps', 'shop', 'web'))];
-    const metadata = { ...inShop(`web-${store.revision}`), labels: { app: 'web' }, ownerReferences };
+    const ownerReferences = [controllerRef(this.stage.get('replicasets.apps', 'shop', hash ? `web-${hash}` : 'web'))];
+    const labels = { app: 'web', ...(hash && { 'pod-template-hash': hash }) };
+    const metadata = { ...inShop(`web-${store.revision}`), labels, ownerReferences };
     const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
     store.put('pods', anObject('v1', 'Pod', metadata, { spec: { ...POD_SPEC, nodeName }, status }));
   }
@@ -204,4 +206,21 @@ test('a pod that is bound to a dead node after its last pod has moved is moved t
   t.true(rack.stage.queue.has('a'));
   await rack.pass(1);
   t.deepEqual(rack.evictedFrom, ['a', 'a']);
+});
+
+test('a workload that was rolled out during the failure is spread again, after its rollout', async (t) => {
+  const rack = await new Rack().start(['a', 'e']);
+  const { store } = rack.stage;
+  rack.powerOff('a');
+  await rack.pass(15);
+  const oldPods = [...store.of('pods').keys()];
+  const spec = { replicas: 2, template: { spec: POD_SPEC } };
+  store.put('replicasets.apps', anObject('apps/v1', 'ReplicaSet', inShop('web-new'), { spec }));
+  for (const node of ['d', 'd']) rack.addPod(node, 'new');
+  rack.powerOn();
+  await rack.pass(120);
+  t.deepEqual(rack.evictedFrom, ['a']);
+  for (const key of oldPods) store.remove('pods', key);
+  await rack.pass(1);
+  t.deepEqual(rack.evictedFrom, ['d']);
 });
