@@ -11,10 +11,14 @@ const UNNOTICED_HEARTBEATS = 4;
 /** A returning agent needs this long to have its pods marked as ready again. */
 const RETURN_MS = 15_000;
 
+type Survivors = Pick<NodeView, 'answering' | 'lastResorts'>;
+
 export class NodeViews {
   readonly distant: DistantNodes | undefined;
-  /** For each node that the control plane does not hear, the addresses of the pods that answer. */
-  readonly #answering = new WeakMap<Neighbor, { readonly addresses: readonly string[]; readonly untilMs: number }>();
+  /** For each node that the control plane does not hear, the pods that keep their traffic. */
+  readonly #survivors = new WeakMap<Neighbor, { readonly pods: Survivors; readonly untilMs: number }>();
+  /** For each node that sends no reports, the addresses of the pods that were ready when these stopped. */
+  readonly #lastReady = new WeakMap<Neighbor, readonly string[]>();
 
   constructor(
     private readonly agent: HealingAgent,
@@ -38,7 +42,7 @@ export class NodeViews {
       const hasReturned = neighbor.attachedMs < UNNOTICED_HEARTBEATS * heartbeatMs;
       return { ...view, hasReturned, report: this.#usableReport(neighbor.report, neighbor.isMute, isUnheard) };
     }
-    return { ...view, answering: this.#findAnswering(neighbor, isUnheard), report: undefined };
+    return { ...view, ...this.#findSurvivors(node, neighbor, isUnheard), report: undefined };
   }
 
   /** The last report of a mute neighbor is better than the EndpointSlices only if nothing updates those. */
@@ -47,13 +51,24 @@ export class NodeViews {
     return isMute && !this.agent.endpoints.isDetached ? undefined : report;
   }
 
-  #findAnswering(neighbor: Neighbor, isUnheard: boolean): readonly string[] {
+  #findSurvivors(node: string, neighbor: Neighbor, isUnheard: boolean): Survivors {
     const nowMs = this.agent.clock.monotonic();
-    if (neighbor.isLost) this.#answering.delete(neighbor);
-    else if (isUnheard)
-      this.#answering.set(neighbor, { addresses: neighbor.pods.withAnswer('answers'), untilMs: nowMs + RETURN_MS });
-    const known = this.#answering.get(neighbor);
-    return known && nowMs < known.untilMs ? known.addresses : [];
+    const lastReady = this.#recallReady(node, neighbor);
+    if (neighbor.isLost) this.#survivors.delete(neighbor);
+    else if (isUnheard) {
+      const gone = neighbor.pods.withAnswer('refuses');
+      const lastResorts = lastReady.filter((address) => !gone.includes(address));
+      const pods = { answering: neighbor.pods.withAnswer('answers'), lastResorts };
+      this.#survivors.set(neighbor, { pods, untilMs: nowMs + RETURN_MS });
+    }
+    const known = this.#survivors.get(neighbor);
+    return known && nowMs < known.untilMs ? known.pods : {};
+  }
+
+  #recallReady(node: string, neighbor: Neighbor): readonly string[] {
+    if (neighbor.unreportedMs === 0) this.#lastReady.delete(neighbor);
+    else if (!this.#lastReady.has(neighbor)) this.#lastReady.set(neighbor, this.agent.endpoints.readyAddressesOf(node));
+    return this.#lastReady.get(neighbor) ?? [];
   }
 
   /** A node that reaches none of its neighbors is cut off, and reaches no other node either. */

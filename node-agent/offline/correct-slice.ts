@@ -14,6 +14,7 @@ export interface Correction {
   readonly isLost: boolean;
   readonly gone: readonly string[];
   readonly answering: readonly string[];
+  readonly lastResorts: readonly string[];
 }
 
 export interface SliceContext {
@@ -23,7 +24,7 @@ export interface SliceContext {
   isPodAddress(address: string): boolean;
 }
 
-/** Both functions return their argument if they change nothing. */
+/** These functions return their argument if they change nothing. */
 export function withReports(slice: EndpointSliceItem, context: SliceContext): EndpointSliceItem {
   return mapEnds(slice, context, (end, { pods, isComplete, answering }, isHeadless) => {
     const [address = ''] = end.addresses;
@@ -42,6 +43,12 @@ export function withoutLost(slice: EndpointSliceItem, context: SliceContext): En
     // The peers of a StatefulSet's pod must still be able to resolve its name.
     return isWithdrawn && !(isHeadless && end.hostname) ? { ...end, ready: false, serving: undefined } : end;
   });
+}
+
+export function withLastResorts(slice: EndpointSliceItem, context: SliceContext): EndpointSliceItem {
+  return mapEnds(slice, context, (end, { lastResorts }, isHeadless) =>
+    lastResorts.includes(end.addresses[0] ?? '') ? withReadiness(end, true, isHeadless) : end,
+  );
 }
 
 function mapEnds(

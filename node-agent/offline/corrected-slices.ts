@@ -4,7 +4,7 @@ import { isInOwnSite, podRangesFeed } from '../../schemas/messages/pod-ranges-fe
 import { endpointSliceFeed, type EndpointSliceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { SubscribedFeed } from '../feeds/subscribed-feed.js';
-import { type Correction, type SliceContext, withoutLost, withReports } from './correct-slice.js';
+import { type Correction, type SliceContext, withLastResorts, withoutLost, withReports } from './correct-slice.js';
 
 /** Batches the changes of a Service's slices. */
 const BATCH_MS = 20;
@@ -14,7 +14,7 @@ const hasReadyEnd = ({ ends }: EndpointSliceItem): boolean => ends.some(({ ready
 export class CorrectedSlices {
   readonly #slices: SubscribedFeed<EndpointSliceItem>;
   #corrections: readonly Correction[] = [];
-  /** The Services with a slice whose endpoints are all lost. What becomes of it depends on their other slices. */
+  /** The Services with a slice whose endpoints are all lost or in doubt. What becomes of it depends on their other slices. */
   readonly #endangered = new Set<string>();
   /** All slices by Service, until the feed changes. */
   #byService: ReadonlyMap<string, readonly EndpointSliceItem[]> | undefined;
@@ -58,12 +58,15 @@ export class CorrectedSlices {
   #correct(slice: EndpointSliceItem, context: SliceContext): EndpointSliceItem {
     const reported = withReports(slice, context);
     const remaining = withoutLost(reported, context);
-    if (remaining === reported || hasReadyEnd(remaining)) return remaining;
+    if (hasReadyEnd(remaining)) return remaining;
+    const rescued = withLastResorts(remaining, context);
+    const doubtful = hasReadyEnd(rescued) ? rescued : reported;
+    if (doubtful === remaining) return remaining;
     this.#endangered.add(slice.service);
     this.#byService ??= Map.groupBy(this.#slices.received.values(), ({ service }) => service);
     const serves = (other: EndpointSliceItem): boolean =>
       other.family === slice.family && hasReadyEnd(withoutLost(withReports(other, context), context));
-    return this.#byService.get(slice.service)?.some(serves) ? remaining : reported;
+    return this.#byService.get(slice.service)?.some(serves) ? remaining : doubtful;
   }
 
   #noticeChange(keys: readonly string[]): void {

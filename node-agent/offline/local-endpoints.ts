@@ -39,6 +39,8 @@ export interface NodeView {
   readonly gone?: readonly string[];
   /** The addresses of its pods that answer, although the control plane has marked them as not ready. */
   readonly answering?: readonly string[];
+  /** Those of its other pods that were ready until its agent went away. They serve a Service that has no others. */
+  readonly lastResorts?: readonly string[];
 }
 
 export class LocalEndpoints {
@@ -98,6 +100,13 @@ export class LocalEndpoints {
     return [...pods.values()];
   }
 
+  /** Includes the pods that Services reach only over UDP. */
+  readyAddressesOf(node: string): string[] {
+    const slices = [...(this.deps.feeds?.subscribe(endpointSliceFeed).received.values() ?? [])];
+    const ready = slices.flatMap(({ ends }) => ends.filter((end) => end.node === node && end.ready));
+    return [...new Set(ready.flatMap(({ addresses }) => addresses))];
+  }
+
   /** `ownGone` has the addresses of this node's pods that have failed a probe. */
   setNeighbors(neighbors: readonly NodeView[], ownGone: readonly string[] = []): void {
     this.#neighbors = neighbors;
@@ -131,14 +140,14 @@ export class LocalEndpoints {
 
   /** Between two online nodes the feed is the faster source. A spare may start before its node knows that it is offline. */
   #correctionOf(view: NodeView, isOwn: boolean): Correction | undefined {
-    const { node, machine, isLost, hasReturned, report, gone = [], answering = [] } = view;
+    const { node, machine, isLost, hasReturned, report, gone = [], answering = [], lastResorts = [] } = view;
     const isOnlySource = report !== undefined && (this.#isDetached || report.isDetached);
     const overrides = ({ isSpare, state }: PodReport): boolean =>
       isOnlySource || isSpare === true || (hasReturned === true && state === 'ready');
     const pods = report?.pods.filter(overrides) ?? [];
     const isComplete = isOnlySource && !isOwn;
-    const isEmpty = !isLost && !isComplete && pods.length + gone.length + answering.length === 0;
-    return isEmpty ? undefined : { node, machine, pods, isComplete, isLost, gone, answering };
+    const isEmpty = !isLost && !isComplete && [pods, gone, answering, lastResorts].every(({ length }) => length === 0);
+    return isEmpty ? undefined : { node, machine, pods, isComplete, isLost, gone, answering, lastResorts };
   }
 
   #update(): void {

@@ -15,7 +15,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a few lost packets break a path', PATH, 'UNANSWERED_MAX = 11', 'UNANSWERED_MAX = 2'],
   ['a flapping path returns at once', PATH, 'PROBATION_MAX_MS = 32_000', 'PROBATION_MAX_MS = 2_000'],
   ['a path is probed on one port only', PATH, 'unanswered > 0 ||', ''],
-  ['a Service loses its last endpoint', SLICES, '? remaining : reported', '? remaining : remaining'],
+  ['a Service loses its last endpoint', SLICES, '? remaining : doubtful', '? remaining : remaining'],
   ['a frozen machine keeps its traffic', NEIGHBOR, "judge(answer === 'hung')", 'judge(false)'],
   ['a server that ignores the probe has failed', PODS, "isAgentHung ? 'fail'", "true ? 'fail'"],
   [
@@ -28,6 +28,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['pods that answer do not count', NEIGHBOR, "return pods === 'answer'", 'return false'],
   ['a node keeps using its own dead pods', `${HEALING}site-healing.js`, 'await this.#ownPods.probe()', ''],
   ['pods without an agent lose their traffic', VIEWS, "neighbor.pods.withAnswer('answers')", '[]'],
+  ['hidden pods without an agent lose their traffic', VIEWS, '!gone.includes(address)', 'false'],
   ["a site's pods without an agent lose their traffic", VIEWS, 'isDetached: true', ''],
   ['a pod that answers gets a spare', `${HEALING}spare-starter.js`, '&& !answers(neighbor, primaryUid)', ''],
   ['an offline node misses the loss of its runtime', `${HEALING}site-healing.js`, 'machine.checkRuntime()', '0'],

@@ -115,6 +115,7 @@ async function closedPort(rack: Rack): Promise<void> {
 
 async function agentRestart(rack: Rack): Promise<void> {
   const { network, random, tillNode: victim } = rack;
+  if (rack.isSmall && random.chance(0.3)) return lostAgentOfHiddenPods(rack);
   const isLong = rack.isSmall && random.chance(0.5);
   rack.count(isLong ? 'lost agent' : 'agent restart');
   network.arePodsIsolated = !isLong && random.chance(0.3);
@@ -124,6 +125,18 @@ async function agentRestart(rack: Rack): Promise<void> {
   victim.startAgent();
   await expectNoAlarm(rack, 'the return of an agent withdraws no pod', 20_000, victim);
   network.arePodsIsolated = network.arePodsTaciturn = false;
+}
+
+async function lostAgentOfHiddenPods(rack: Rack): Promise<void> {
+  const victim = rack.tillNode;
+  rack.count('lost agent of hidden pods');
+  rack.network.arePodsIsolated = true;
+  victim.crashAgent();
+  const keepsTill = (): boolean => rack.others(victim).every((one) => one.routesOf('till').length === 1);
+  await rack.throughout(60_000, 'a Service keeps its last endpoint without an agent', keepsTill);
+  victim.startAgent();
+  await rack.throughout(20_000, 'the return of an agent withdraws no pod', keepsTill);
+  rack.network.arePodsIsolated = false;
 }
 
 async function busyAgent(rack: Rack): Promise<void> {

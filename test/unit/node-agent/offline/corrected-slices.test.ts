@@ -5,12 +5,12 @@ import { endpointSliceFeed } from '../../../../schemas/messages/service-feeds.js
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** A node that has lost the node `dead`. `send` replaces one slice of a Service. */
-function afterLoss() {
+function afterLoss(view: object = {}) {
   const clock = new ManualClock();
   const slices = new SubscribedFeed(endpointSliceFeed);
   const feeds = { subscribe: (feed: never) => (feed === endpointSliceFeed ? slices : new SubscribedFeed(feed)) };
   const local = new LocalEndpoints({ nodeName: 'here', clock, feeds: feeds as never, pods: () => [] });
-  local.setNeighbors([{ node: 'dead', machine: '192.168.1.2', isLost: true, report: undefined }]);
+  local.setNeighbors([{ node: 'dead', machine: '192.168.1.2', isLost: true, report: undefined, ...view }]);
   const send = (key: string, ...ends: object[]) => {
     const item = { service: 'shop/web', family: 'IPv4', ports: [], ends } as never;
     const after = slices.position;
@@ -38,4 +38,12 @@ test("an endpoint without a node name is lost with its machine, as are the API's
   const { send, inUse } = afterLoss();
   send('one', end('192.168.1.2'), end('192.168.1.3'), end('10.1.0.2'));
   t.deepEqual(inUse(), ['192.168.1.3', '10.1.0.2']);
+});
+
+test('a pod without an agent that cannot be probed is in use only while its Service has no other', (t) => {
+  const { send, inUse } = afterLoss({ isLost: false, lastResorts: ['10.1.0.2'] });
+  send('one', end('10.1.0.2', 'dead', false), end('10.1.0.3', 'dead', false));
+  t.deepEqual(inUse(), ['10.1.0.2']);
+  send('two', end('10.2.0.2', 'alive'));
+  t.deepEqual(inUse(), ['10.2.0.2']);
 });
