@@ -104,18 +104,19 @@ export class PathWatch {
     if (this.#isStopped) return;
     this.#unanswered = 0;
     this.#probeAfter(nextMs);
-    const hasServed = this.state === 'on-probation' && this.#unchangedMs >= this.#probationMs;
+    const hasServed = this.state === 'on-probation' && this.unchangedMs >= this.#probationMs;
     if (this.state === 'broken') this.#set('on-probation');
     else if (this.state === 'unreached' || hasServed) this.#set('open');
   }
 
   #break(): void {
-    if (this.state === 'open' && this.#unchangedMs >= FORGIVE_AFTER_MS) this.#probations.reset();
+    if (this.state === 'open' && this.unchangedMs >= FORGIVE_AFTER_MS) this.#probations.reset();
     this.#probationMs = this.#probations.next();
     this.#set('broken');
   }
 
-  get #unchangedMs(): number {
+  /** How long it has been in its state. */
+  get unchangedMs(): number {
     return this.deps.clock.monotonic() - this.#changedMs;
   }
 

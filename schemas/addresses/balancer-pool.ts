@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { ipText, parseIp, parseIpRange, sizeOf } from '../go/ip-address.js';
 import type { ObjectKey, Service } from '../meta/object.js';
 
-/** The Service condition whose message names the announcing node, as `NODE` or `NODE after PREVIOUS_NODE`. */
+/** The Service condition whose message names the announcing node. Release 0.2.0 may add ` after PREVIOUS_NODE`. */
 export const ANNOUNCED = 'troupe.dev/Announced';
 
 /** The Service condition whose message names the node that holds the address while the announcing one does not answer. */
@@ -111,7 +111,8 @@ export type PoolNode = { readonly name: string; readonly state: 'ready' | 'silen
 
 /**
  * Chooses the node that announces the Service's address. The current one continues as long as it is eligible. If
- * `endpointNodes` is given, only those nodes, which have ready endpoints, are eligible.
+ * `endpointNodes` is given, only those nodes, which have ready endpoints, are eligible. The next one does not wait for the
+ * current one's lease to end: that would be a certain outage, while a working agent gives the address up at once.
  */
 export function chooseAnnouncer(
   { key, announcer = '' }: PooledService,
@@ -124,8 +125,7 @@ export function chooseAnnouncer(
   const [next] = eligible;
   const isReleased = current === '' || nodes.some(({ name, state }) => name === current && state === 'silent');
   // With no eligible node, keep recording the one that may still hold the address.
-  if (!next) return isReleased ? undefined : announcer;
-  return isReleased ? next : `${next} after ${current}`;
+  return next ?? (isReleased ? undefined : announcer);
 }
 
 /** Returns the node that {@link chooseAnnouncer} will choose if the announcing one fails, so that the address moves once. */

@@ -1,8 +1,8 @@
 /**
  * Announces the load balancer addresses that the control plane assigns to this node on the local network. Each address
  * is added with a lifetime of a few seconds and renewed after every acknowledged heartbeat. If the machine is
- * partitioned or its agent exits, the kernel therefore removes the address before the control plane assigns it to
- * another node. Until then, the address's standby holds it if the machine does not answer.
+ * partitioned or its agent exits, the kernel therefore removes the address. Until the control plane assigns it to
+ * another node, the address's standby holds it if the machine does not answer.
  */
 import { networkInterfaces } from 'node:os';
 import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
@@ -11,7 +11,6 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import { podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
-import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
@@ -33,8 +32,7 @@ export class AnnouncedAddresses {
   readonly #services: SubscribedFeed<ServiceItem>;
   /** Address → its interface. */
   readonly #held = new Map<string, string>();
-  /** Address → when it was assigned to this node. */
-  readonly #assignedMs = new Map<string, number>();
+  #wanted: ReadonlySet<string> = new Set();
   readonly #lease = new AnnouncingLease();
   #working: Promise<void> = Promise.resolve();
   /** Undefined while the node announces no address. */
@@ -58,7 +56,7 @@ export class AnnouncedAddresses {
       this.#work();
     };
     // An address expires sooner than a site's next heartbeat would renew it.
-    deps.feeds.onAnswered(renew, () => this.#assignedMs.size > 0);
+    deps.feeds.onAnswered(renew, () => this.#wanted.size > 0);
   }
 
   #work(): void {
@@ -70,13 +68,13 @@ export class AnnouncedAddresses {
   }
 
   async #keep(): Promise<void> {
-    const wanted = this.#wanted();
+    this.#wanted = this.#findWanted();
     for (const [address, device] of this.#held) {
-      if (wanted.has(address)) continue;
+      if (this.#wanted.has(address)) continue;
       this.#held.delete(address);
       await this.#addresses().releaseAddress({ address, interface: device });
     }
-    for (const address of wanted) await this.#hold(address);
+    for (const address of this.#wanted) await this.#hold(address);
     // The other nodes need not be reachable through any other interface.
     const ownDevice = deviceWith(this.deps.location.addresses[0] ?? '');
     void this.#deliveryTests.update([...this.#held].flatMap(([ip, device]) => (device === ownDevice ? ip : [])));
@@ -95,29 +93,21 @@ export class AnnouncedAddresses {
     return leased;
   }
 
-  /**
-   * Returns the addresses that this node may hold now. An address taken over from another node is included only once
-   * its lease there has expired.
-   */
-  #wanted(): ReadonlySet<string> {
+  /** Returns the addresses that this node announces, or holds as a standby. */
+  #findWanted(): ReadonlySet<string> {
     // Items from disk may predate a takeover by another node.
     if (this.#services.position === INITIAL_POSITION) return new Set();
-    const now = this.deps.clock.monotonic();
-    const requested = new Map<string, boolean>();
+    const wanted = new Set<string>();
     const watched = new Set<string>();
     const own = this.deps.location.node;
     for (const { announcer = '', standby, balancerIPs = [], gatewayIP } of this.#services.items.values()) {
-      const [node = '', isAfter] = announcer.split(' ');
-      const ips = gatewayIP ? [gatewayIP] : balancerIPs;
+      const [node = ''] = announcer.split(' ');
       if (standby === own) watched.add(node);
-      if (node === own) for (const ip of ips) requested.set(ip, isAfter !== undefined);
-      else if (standby === own && this.#announcers.isGone(node)) for (const ip of ips) requested.set(ip, false);
+      if (node === own || (standby === own && this.#announcers.isGone(node)))
+        for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) wanted.add(ip);
     }
     this.#announcers.watch(watched);
-    for (const address of this.#assignedMs.keys()) if (!requested.has(address)) this.#assignedMs.delete(address);
-    for (const address of requested.keys()) if (!this.#assignedMs.has(address)) this.#assignedMs.set(address, now);
-    const isOver = (address: string) => now - this.#assignedMs.get(address)! >= ANNOUNCED_MS;
-    return new Set([...requested].flatMap(([ip, waits]) => (waits && !deviceWith(ip) && !isOver(ip) ? [] : [ip])));
+    return wanted;
   }
 
   async #hold(address: string): Promise<void> {

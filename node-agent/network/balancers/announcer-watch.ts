@@ -6,6 +6,9 @@ import { pathTargetsOf } from '../../healing/choose-neighbors.js';
 import { PathWatch } from '../../healing/path-watch.js';
 import type { TcpProbes, TcpTarget } from '../../healing/site-network.js';
 
+/** The control plane replaces a dead announcer sooner. If it keeps this one, only the path between the two is broken. */
+const STAND_IN_MAX_MS = 35_000;
+
 export interface AnnouncerWatchDependencies {
   readonly clock: Clock;
   readonly probes: Pick<TcpProbes, 'reaches'>;
@@ -30,7 +33,8 @@ export class AnnouncerWatch {
 
   /** Whether the node's kernel has stopped answering. One that still answers may also still answer for its addresses. */
   isGone(node: string): boolean {
-    return this.#paths.get(node)?.state === 'broken' && this.#targetsOf(node).length > 0;
+    const path = this.#paths.get(node);
+    return path?.state === 'broken' && path.unchangedMs < STAND_IN_MAX_MS && this.#targetsOf(node).length > 0;
   }
 
   #createPath(node: string): PathWatch {

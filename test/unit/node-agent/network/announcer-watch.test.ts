@@ -40,6 +40,12 @@ test('an announcer is gone from when nothing of it answers until anything does',
   t.false(await isGoneAfter(500, () => true));
 });
 
+test('a standby gives way to an announcer that the control plane keeps', async (t) => {
+  const { isGoneAfter } = await aWatch();
+  t.true(await isGoneAfter(30_000, () => false));
+  t.false(await isGoneAfter(10_000, () => false));
+});
+
 test('an announcer on another network is neither probed nor replaced', async (t) => {
   const { isGoneAfter, network } = await aWatch(false);
   t.false(await isGoneAfter(5_000, () => false));

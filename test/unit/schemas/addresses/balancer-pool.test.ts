@@ -39,7 +39,7 @@ test('a Service keeps its address, and gets a requested one only if it is free a
   t.is(choosePoolAddress(pool, service({ wanted: '192.168.9.1' }), new Set()), undefined);
 });
 
-test('a node keeps announcing an address, and another takes over only after its claim expires', (t) => {
+test('a node keeps announcing an address, and another takes over as soon as it is not eligible', (t) => {
   const nodes = (...states: readonly PoolNode['state'][]) =>
     states.map((state, i): PoolNode => ({ name: 'abc'[i]!, state }));
   const first = chooseAnnouncer(service(), nodes('ready', 'ready'), undefined);
@@ -50,9 +50,9 @@ test('a node keeps announcing an address, and another takes over only after its 
     'a',
     'the claim has expired on the silent node',
   );
-  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'excluded'), undefined), 'a after b');
-  t.is(chooseAnnouncer(service({ announcer: 'gone' }), nodes('ready'), undefined), 'a after gone');
+  t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('ready', 'excluded'), undefined), 'a');
+  t.is(chooseAnnouncer(service({ announcer: 'gone' }), nodes('ready'), undefined), 'a');
   t.is(chooseAnnouncer(service({ announcer: 'a after b' }), nodes('ready', 'ready'), undefined), 'a after b');
-  t.is(chooseAnnouncer(service({ announcer: 'a' }), nodes('ready', 'ready'), new Set(['b'])), 'b after a');
+  t.is(chooseAnnouncer(service({ announcer: 'a' }), nodes('ready', 'ready'), new Set(['b'])), 'b');
   t.is(chooseAnnouncer(service({ announcer: 'b' }), nodes('excluded', 'excluded'), undefined), 'b');
 });

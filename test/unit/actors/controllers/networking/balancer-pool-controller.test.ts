@@ -72,8 +72,8 @@ test('a Gateway address is announced by an ingress proxy node, preferably a heal
   };
   stage.store.put('services', aService('gw', { type: 'LoadBalancer', loadBalancerClass: GATEWAY_BALANCER }));
   t.is(await announcerWith(aNode('a')), 'a');
-  t.is(await announcerWith(anEdge('b', 'HAProxy is missing')), 'b after a');
-  t.is(await announcerWith(anEdge('c')), 'c after b');
+  t.is(await announcerWith(anEdge('b', 'HAProxy is missing')), 'b');
+  t.is(await announcerWith(anEdge('c')), 'c');
 });
 
 test('the controller stops assigning and announcing after another one replaces its address twice', async (t) => {
