@@ -4,12 +4,27 @@ import { commandText } from '../server/process/command-line.js';
 import { CLUSTER_OPTIONS, HELP_ALL } from './help-layout.js';
 
 const USUAL_COMMANDS: readonly string[] = [
-  ...['up', 'down', 'restart', 'status', 'settings'],
-  ...['k', 'stack', 'helm', 'dashboard'],
-  ...['problems', 'logs', 'doctor'],
-  ...['init', 'join', 'machines', 'upgrade'],
-  ...['backup', 'restore'],
-  ...['test-cluster', 'chaos', 'actors'],
+  'up',
+  'down',
+  'restart',
+  'status',
+  'settings',
+  'k',
+  'stack',
+  'helm',
+  'dashboard',
+  'problems',
+  'logs',
+  'doctor',
+  'init',
+  'join',
+  'machines',
+  'upgrade',
+  'backup',
+  'restore',
+  'test-cluster',
+  'chaos',
+  'actors',
 ];
 
 const OTHER_COMMANDS = `${commandText('', HELP_ALL)} adds the commands for volumes, images, add-ons, monitoring,

@@ -80,6 +80,7 @@ export class SiteHealing {
   /** Spares keep running, and the address stays until its lease expires. */
   stop(): void {
     this.#isStopped = true;
+    this.agent.machine.hasLostContainers = undefined;
     this.#timer?.cancel();
     this.#leavePeers?.();
     this.#neighborhood.stop();
@@ -99,8 +100,20 @@ export class SiteHealing {
     if (machine.isRuntimeUp) this.#ownPods.reset();
     else await this.#ownPods.probe();
     if (this.#isStopped) return;
+    this.#reportLostContainers();
     this.#react();
     this.#timer = clock.after(ASK_INTERVAL_MS, () => void this.#tick());
+  }
+
+  /** Once the runtime has taken any pod with it, only the pods that accept connections are known to have survived. */
+  #reportLostContainers(): void {
+    const { machine } = this.agent;
+    const hasLoss = this.#ownPods.withAnswer('refuses').length > 0;
+    if (!hasLoss && !machine.hasLostContainers) return;
+    const survivors = [...this.#ownPods.withAnswer('answers'), ...this.#ownPods.withAnswer('hangs')];
+    const isLost = (addresses: readonly string[]): boolean => !addresses.some((one) => survivors.includes(one));
+    machine.hasLostContainers = hasLoss ? isLost : undefined;
+    for (const pod of this.agent.pods()) pod.wake();
   }
 
   async #keepAddress(): Promise<void> {

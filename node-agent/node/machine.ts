@@ -46,6 +46,8 @@ export class Machine implements MachineFacts {
   canHeal = false;
   /** About the node's neighbors and its site's address. */
   siteConditions: readonly ConditionTuple[] | undefined;
+  /** Set while the runtime is down and a pod has refused a probe. */
+  hasLostContainers: ((addresses: readonly string[]) => boolean) | undefined;
 
   constructor(
     private readonly runtime: ContainerRuntime,

@@ -65,6 +65,8 @@ export interface MachineFacts {
   readonly cgroupDriver: RuntimeInfo['cgroupDriver'];
   /** Maps resource names to quantities. Used for `resourceFieldRef` on limits that are not set. */
   readonly allocatable: Readonly<Record<string, string>>;
+  /** Whether probes show that the pod with these addresses has not survived the container runtime. */
+  readonly hasLostContainers?: ((addresses: readonly string[]) => boolean) | undefined;
 }
 
 export interface PodServices extends Contained {

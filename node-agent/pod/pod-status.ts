@@ -32,6 +32,8 @@ export interface PodStatusContext {
   readonly terminating: boolean;
   /** The pod is terminating and all containers have stopped. */
   readonly stopped: boolean;
+  /** The containers have stopped while the runtime is down, so their last observed state is outdated. */
+  readonly hasLostContainers?: boolean;
   readonly verdict?: PodVerdict;
   /** Why a resize is pending: `Deferred` or `Infeasible`. */
   readonly pendingResize?: PodVerdict;
@@ -52,7 +54,8 @@ export function podStatus(
   const all = new Map<string, ContainerStatus>();
   const of = (containers: readonly Container[] | undefined, kind: ContainerKind): ContainerStatus[] =>
     (containers ?? []).map((container) => {
-      const status = containerStatus(pod, container, kind, seen, inner);
+      const observed = containerStatus(pod, container, kind, seen, inner);
+      const status = context.hasLostContainers && observed.state?.running ? { ...observed, ready: false } : observed;
       all.set(container.name, status);
       return status;
     });

@@ -41,7 +41,7 @@ async function readLostNode(client: ClusterClient, name: string): Promise<Node> 
   const node = nodes.find(({ metadata }) => metadata.name === name);
   if (!node) throw new Error(`node ${name} does not exist: \`kubectl get nodes\` lists the nodes`);
   const sign = findSignOfLife(node, nodes);
-  if (sign) throw new Error(`cannot release ${name}: ${sign}. Switch it off, and try again once it is NotReady`);
+  if (sign) throw new Error(`cannot release ${name}: ${sign}. Switch it off, and try again in a minute`);
   return node;
 }
 

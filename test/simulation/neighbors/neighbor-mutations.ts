@@ -27,6 +27,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a closed port looks like a dead node', NEIGHBOR, "|| this.#path?.state === 'open'", ''],
   ['pods that answer do not count', NEIGHBOR, "return pods === 'answer'", 'return false'],
   ['a node keeps using its own dead pods', `${HEALING}site-healing.js`, 'await this.#ownPods.probe()', ''],
+  ['dead pods stay Ready', `${HEALING}site-healing.js`, 'hasLoss ? isLost', 'false ? isLost'],
   ['pods without an agent lose their traffic', VIEWS, "neighbor.pods.withAnswer('answers')", '[]'],
   ['hidden pods without an agent lose their traffic', VIEWS, '!gone.includes(address)', 'false'],
   ["a site's pods without an agent lose their traffic", VIEWS, 'isDetached: true', ''],

@@ -1,5 +1,7 @@
 /** What happens to a rack. Each episode begins with all pods in use, and ends with everything repaired. */
 import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../../schemas/sites/neighbors.js';
+import type { Pod } from '../../../schemas/meta/object.js';
+import { isReady } from '../healing/shop.js';
 import type { ShopMachine } from '../healing/shop-machine.js';
 import type { Rack } from './rack.js';
 
@@ -169,6 +171,10 @@ async function lostEngine(rack: Rack): Promise<void> {
     const isGone = () => isAvoided(rack, victim) && !rack.routes(victim, victim);
     await rack.within(15_000, 'traffic leaves pods that have died with their engine', isGone);
     await rack.throughout(15_000, 'pods that have died with their engine get no traffic', isGone);
+    const readyPods = (rack.hub.all('pods') as Pod[]).filter(
+      (pod) => pod.spec.nodeName === victim.name && isReady(pod),
+    );
+    rack.check('pods that have died with their engine are not Ready', readyPods.length === 0);
   }
   victim.startEngine();
 }
