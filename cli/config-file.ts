@@ -8,12 +8,11 @@ import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml
 import { excludedFlags, flagAliases } from '../fleet/settings/setting-flags.js';
 import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
 import { collectValues } from '../server/flags/access-flags.js';
+import { isListFlag } from '../server/flags/list-flag.js';
 import { commandLine } from '../server/process/command-line.js';
 import { nearestWord } from '../schemas/nearest-word.js';
 
 const FILE_BYTES_MAX = 64 * 1_024;
-/** The placeholders of flags that take a comma-separated list. */
-const LIST_PLACEHOLDER = /<(list|ranges|cidrs|http,https)>/;
 
 interface Entry {
   readonly key: string;
@@ -34,6 +33,12 @@ export function expandConfigFile(program: Command, words: readonly string[]): re
   if (second !== undefined) throw new Error('--config is given twice: use one configuration file');
   const overridden = new Set(given.map(({ option }) => option.attributeName()));
   return [command.name(), ...flagsInFile(command, file, overridden), ...args];
+}
+
+/** Returns the flags that the file has a key for, even with the value false. Throws one line if the file is invalid. */
+export function configuredFlags(command: Command, file: string): string[] {
+  flagsInFile(command, file, new Set());
+  return readEntries(file).map(({ key }) => optionForKey(command, key).long!);
 }
 
 /** Resolves an alias to the flag that it stands for. */
@@ -124,8 +129,8 @@ function switchFlags(option: Option, value: unknown): string[] {
 
 function valueFlags(option: Option, value: unknown): string[] {
   const isRepeatable = option.parseArg === collectValues;
-  if (isSeq(value) && !isRepeatable && !LIST_PLACEHOLDER.test(option.flags))
-    throw new Error('takes one value, not a list');
+  const isCommaSeparated = isListFlag(option) || option.long === '--edge-ports';
+  if (isSeq(value) && !isRepeatable && !isCommaSeparated) throw new Error('takes one value, not a list');
   const items = (isSeq(value) ? value.items : [value]).map(scalarText);
   if (items.length === 0) throw new Error('the list is empty; add a value or remove the key');
   return (isRepeatable ? items : [items.join(',')]).map((text) => {

@@ -8,7 +8,7 @@ const WIDTH_MIN = 80;
 const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Single-node cluster commands:': ['up', 'down', 'status', 'test-cluster'],
+  'Single-node cluster commands:': ['up', 'down', 'restart', 'status', 'test-cluster'],
   'Workload commands:': [
     'dashboard',
     'k',

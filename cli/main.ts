@@ -9,6 +9,7 @@ import { commandLine } from '../server/process/command-line.js';
 import { useCompileCache } from './compile-cache.js';
 import { createProgram } from './create-program.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
+import { warnAboutRepeatedFlags } from './flags/repeated-flags.js';
 import { respectExplicitHeapLimits } from './heap-limit.js';
 import { withHelpGroups } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
@@ -48,6 +49,8 @@ async function run(program: Command, args: readonly string[]): Promise<void> {
   // The arguments of `test-cluster` include those of another program.
   const hasConfig = args[0] !== 'test-cluster' && args.some((word) => /^--config(=|$)/.test(word));
   const expanded = hasConfig ? (await import('./config-file.js')).expandConfigFile(program, args) : args;
+  // The parent of a detached start has printed the warnings.
+  if (!process.connected) warnAboutRepeatedFlags(program, (line) => stderr.line(line));
   await withHelpGroups(program).parseAsync(expanded, { from: 'user' });
 }
 

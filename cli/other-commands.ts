@@ -1,6 +1,7 @@
 /** Defines all commands but `up`, which starts sooner and stays smaller without them. */
 import { Argument, type Command, Option } from 'commander';
 import { examples } from '../server/process/command-line.js';
+import { addToList } from '../server/flags/list-flag.js';
 import { parseDirectory } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addAddon } from './commands/addon/addon-command.js';
@@ -78,6 +79,10 @@ export function addOtherCommands(program: Command, word: string): void {
   addAboutTroupe(program);
 }
 
+/** A count is no list, so it replaces an earlier value, and the reverse. */
+const addNames = (text: string, before = ''): string =>
+  [text, before].some((value) => /^\d+$/.test(value)) ? text : addToList(text, before);
+
 function addPermissions(program: Command): void {
   program
     .command('rights')
@@ -85,15 +90,16 @@ function addPermissions(program: Command): void {
     .description('Generate or update the NATS and Redis credentials and ACLs of a manually installed cluster')
     .requiredOption('--out <dir>', 'Output directory; use one per NATS and Redis pair, for all clusters on them')
     .option('--cluster <name>', 'Cluster name', 'troupe')
-    .option('--hosts <list>', 'Comma-separated host names, or a count: 3 means host-1 to host-3')
-    .option('--gateways <list>', 'Comma-separated gateway names, or a count')
-    .option('--nodes <list>', 'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes')
-    .option('--site-nodes <list>', 'Comma-separated names of nodes in sites, which may not read the cluster-wide feeds')
+    .option('--hosts <list>', 'Comma-separated host names, or a count: 3 means host-1 to host-3', addNames)
+    .option('--gateways <list>', 'Comma-separated gateway names, or a count', addNames)
+    .option('--nodes <list>', 'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes', addNames)
+    .option('--site-nodes <list>', 'Comma-separated names of nodes in sites, which may not read the cluster-wide feeds', addNames)
     .option(
       '--operators <list>',
       'Comma-separated names of operators, who may inspect hosts (the first run creates admin)',
+      addNames,
     )
-    .option('--remove <list>', 'Users to remove, e.g. host.host-3,node.a')
+    .option('--remove <list>', 'Users to remove, e.g. host.host-3,node.a', addToList)
     .option('--allow-chaos', 'Allow operators to inject faults')
     .option('--no-allow-chaos', 'Revoke the permission to inject faults')
     .addHelpText(

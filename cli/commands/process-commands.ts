@@ -3,7 +3,9 @@ import type { Command } from 'commander';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 
 export function addUp(program: Command): void {
-  defineUp(program).action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
+  defineUp(program).action(async (options) =>
+    (await import('./up/up.js')).up({ ...options, args: program.args, typedArgs: process.argv.slice(2) }),
+  );
 }
 
 export function addRoles(program: Command): void {

@@ -41,7 +41,7 @@ const NO_ISSUANCE = {
 };
 const UNSERVED = 'No node serves it yet. `troupe edge` shows the state of the ingress proxy.';
 const ONLY_LOCAL =
-  'Only the node itself can reach it: the proxy listens on 127.0.0.1. Start Troupe with `--api 0.0.0.0:6443`.';
+  'Only the node itself can reach it: the proxy listens on 127.0.0.1. Run `troupe settings set --edge-address 0.0.0.0`.';
 
 const notesOf = (obstacle: Obstacle | undefined): string[] => (obstacle ? [obstacle.cause, obstacle.advice] : []);
 

@@ -36,6 +36,7 @@ import { findOtherClusterProblem, hasBegunImport, recordImport } from './repeat-
 import { findRepeatProblems, resumeSetup } from './repeat-join.js';
 import { settingsInEffect } from '../supervisor/process-specs.js';
 import { poolProblems } from '../settings/pool-problems.js';
+import { joinLists } from '../../server/flags/list-flag.js';
 
 export interface MachineSetupOptions {
   readonly fleet: string;
@@ -170,7 +171,7 @@ function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }:
 
 /** Throws if the Service range overlaps a network of this machine, as the first host would at startup. */
 async function checkServiceRange({ flags }: SettingValues): Promise<void> {
-  const requested = parseServiceRangeFlag(flags['--service-cidr']?.at(-1))?.range;
+  const requested = parseServiceRangeFlag(joinLists(flags['--service-cidr']))?.range;
   if (requested !== undefined) await chooseServiceRange({ requested: requested, progress: { print: () => {} } });
 }
 

@@ -22,6 +22,7 @@ import { findMigrationProblems } from './migration-rules.js';
 import { createMigrationRewrite } from './migration-rewrite.js';
 import { type OldCluster, type OldClusterInfo, withOldCluster } from './old-cluster.js';
 import { copyUnclaimedData } from '../../server/node/unclaimed-data.js';
+import { joinLists } from '../../server/flags/list-flag.js';
 
 /**
  * The package's systemd unit starts the cluster in this directory, which would take the fleet's API port at the next
@@ -31,7 +32,7 @@ const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-use
 
 export function migrateToFleet(from: string, options: InitOptions): Promise<string> {
   return withOldCluster(from, async (old) => {
-    const requestedRange = parseServiceRangeFlag(options.settings?.['--service-cidr']?.at(-1))?.range;
+    const requestedRange = parseServiceRangeFlag(joinLists(options.settings?.['--service-cidr']))?.range;
     if (!old.info.isEncrypted) await loadServiceRange(old.store, requestedRange);
     const { node, apiPort, authorizationMode } = old.info;
     const fresh = buildFleetConfig({

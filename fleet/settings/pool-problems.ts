@@ -2,6 +2,7 @@ import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { parseIp } from '../../schemas/go/ip-address.js';
 import { parseBalancerPool } from '../../schemas/addresses/balancer-pool.js';
+import { joinLists } from '../../server/flags/list-flag.js';
 
 export type SharedAddresses = Pick<Fleet, 'storeAddress' | 'apiAddress'>;
 
@@ -13,7 +14,7 @@ export const entriesOf = ({ storeAddress, apiAddress }: SharedAddresses): (reado
 
 /** Returns one line for each control-plane address that the load balancer pool could assign to a Service. Pure. */
 export function poolProblems(fleet: Fleet, flags: SettingFlags): readonly string[] {
-  const text = flags['--load-balancer-pool']?.at(-1);
+  const text = joinLists(flags['--load-balancer-pool']);
   const pool = text === undefined ? [] : parseBalancerPool(text);
   if (typeof pool === 'string') return [pool];
   const machines = fleet.controlMachines.map(({ name, address }) => [`the address of ${name},`, address] as const);

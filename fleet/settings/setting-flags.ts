@@ -55,6 +55,7 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--replicas': 'a fleet chooses the durability by the number of its control-plane nodes',
   '--allow-chaos': 'a fleet never accepts injected faults',
   '--demo': 'the demo runs with `troupe up`; in a fleet, apply deploy/examples/hello.yaml',
+  '--edge-address': "a fleet's ingress proxy listens on each node's address",
   '--dashboard-port': noLocalDashboard,
   '--no-dashboard': noLocalDashboard,
   '--detach': 'a fleet always runs in the background',

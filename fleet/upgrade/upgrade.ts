@@ -2,23 +2,14 @@
  * `troupe upgrade`: switches this machine's processes to the installed version, or back to the previous one. Pods keep
  * running.
  */
-import { ForegroundClock } from '../../runtime/process/clock.js';
-import {
-  type Fleet,
-  hasFailoverManagers,
-  localControlPlaneNode,
-  runsControlPlane,
-} from '../../schemas/fleet/machines.js';
+import { runsControlPlane } from '../../schemas/fleet/machines.js';
 import { type Release, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
-import { queryNode } from '../health/query-member-health.js';
-import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { handOver, waitForReplication, waitUntilInService, setLeaving } from '../maintenance/handover.js';
+import { prepareRestart } from '../maintenance/planned-restart.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
-import { withCluster } from '../state/cluster-access.js';
 import { assertSupportsSettings } from '../supervisor/settings-support.js';
 
 export interface UpgradeOptions {
@@ -46,21 +37,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   const unknown = assertSupportsSettings(directory, to, versions);
   if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (runsControlPlane(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
-  const isVoter = localControlPlaneNode(fleet) !== undefined && hasFailoverManagers(fleet);
-  const hadCopy = isVoter && (await hasWorkingRedis(fleet, directory));
-  if (isVoter) await handOver(fleet.machine, options);
-  const run = async (choose: () => void) => {
-    await restartMachine(directory, progress, choose);
-    if (!isVoter) return;
-    await progress
-      .step('Catching up with the store', () => waitForReplication(fleet.machine, directory))
-      .catch((error: Error) => {
-        // A Redis that was broken before says nothing about the version.
-        if (hadCopy) throw error;
-        progress.print(`Warning: ${error.message}. Repair ${fleet.machine} before you continue with another machine.`);
-      });
-    await returnToService(fleet, directory, options);
-  };
+  const run = await prepareRestart(directory, options, progress);
   try {
     await run(() => versions.select(to));
   } catch (error) {
@@ -86,17 +63,4 @@ async function assertSupportsFormat(name: string, release: Release, options: Upg
       ? `uses storage format ${format}, but version ${name} supports formats only up to ${release.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
       : findFormatMismatch(format, release);
   if (reason !== undefined) throw new Error(`no changes were made: the cluster ${reason}`);
-}
-
-async function hasWorkingRedis(fleet: Fleet, directory: FleetDirectory): Promise<boolean> {
-  const own = await queryNode(localControlPlaneNode(fleet)!, fleet, directory, new ForegroundClock());
-  const { isWorking = false, isCatchingUp = false } = own?.parts['redis'] ?? {};
-  return isWorking || isCatchingUp;
-}
-
-/** Waits until this node serves the API again, so that the next one can be upgraded. */
-async function returnToService(fleet: Fleet, directory: FleetDirectory, options: UpgradeOptions): Promise<void> {
-  await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
-  await waitUntilInService(fleet.machine, directory);
-  await waitUntilReady(fleet.data, ['gateway']);
 }

@@ -62,7 +62,9 @@ export function parseThresholds(text: string): readonly Threshold[] {
     if (problem === undefined) return { signal, least };
     throw new Error(`--eviction-hard: ${JSON.stringify(statement)}: ${problem}`);
   });
-  return thresholds.filter(({ least }) => least !== '0%' && least !== '100%');
+  // As for the kubelet, the last threshold of a signal applies.
+  const bySignal = new Map(thresholds.map((threshold) => [threshold.signal, threshold]));
+  return [...bySignal.values()].filter(({ least }) => least !== '0%' && least !== '100%');
 }
 
 const isSignal = (name: string): name is Signal => Object.hasOwn(SIGNALS, name);

@@ -14,7 +14,7 @@ export async function loadPluginSelection(flags: AdmissionFlags): Promise<Plugin
 }
 
 /** Maps each flag's name to its value, which is undefined if the flag was not given. */
-export const admissionFlagValues = (flags: AdmissionFlags): Readonly<Record<string, string | undefined>> => ({
+const admissionFlagValues = (flags: AdmissionFlags): Readonly<Record<string, string | undefined>> => ({
   '--enable-admission-plugins': flags.enableAdmissionPlugins,
   '--disable-admission-plugins': flags.disableAdmissionPlugins,
   '--admission-control-config-file': flags.admissionControlConfigFile,

@@ -1,6 +1,7 @@
 /** The ports to try for the API, in order of preference. Pure. */
 
-const defaultPort = 6443;
+export const DEFAULT_API_HOST = '127.0.0.1';
+export const DEFAULT_API_PORT = 6443;
 const nextPortsTried = 20;
 
 /**
@@ -9,6 +10,6 @@ const nextPortsTried = 20;
  */
 export function apiPortsOf(requested: number | undefined, lastPort: number | undefined): readonly number[] {
   if (requested !== undefined) return [requested];
-  const usual = Array.from({ length: nextPortsTried }, (_, i) => defaultPort + i);
-  return [...new Set([lastPort ?? defaultPort, ...usual, 0])];
+  const usual = Array.from({ length: nextPortsTried }, (_, i) => DEFAULT_API_PORT + i);
+  return [...new Set([lastPort ?? DEFAULT_API_PORT, ...usual, 0])];
 }

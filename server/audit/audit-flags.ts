@@ -19,7 +19,7 @@ export interface AuditFlags {
 
 export type Audit = Pick<GatewayOptions, 'audited'> & Pick<WiringPorts, 'auditedClient'>;
 
-export const auditPolicyFileOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string | undefined =>
+const auditPolicyFileOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string | undefined =>
   auditPolicy ?? auditPolicyFile;
 
 /** Returns an empty object if auditing is off. Throws an Error with one line per problem. */

@@ -13,7 +13,7 @@ export interface TokenFlags {
 }
 
 /** Maps each flag's name to its value, which is undefined if the flag was not given. */
-export const tokenFlagValues = (flags: TokenFlags): Readonly<Record<string, string | undefined>> => ({
+const tokenFlagValues = (flags: TokenFlags): Readonly<Record<string, string | undefined>> => ({
   '--service-account-issuer': flags.serviceAccountIssuer?.join(','),
   '--service-account-signing-key-file': flags.serviceAccountSigningKeyFile,
   '--service-account-key-file': flags.serviceAccountKeyFile?.join(','),

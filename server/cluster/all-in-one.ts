@@ -42,6 +42,8 @@ export interface AllInOneOptions
     ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };
   readonly dashboardPorts?: readonly number[] | undefined;
+  /** The ingress proxy's listen address, if it is not the API's. */
+  readonly edgeAddress?: string | undefined;
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
@@ -100,7 +102,7 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
   const clusterId = ensureAgentId(context.dataDirectory, options.cluster, context.random);
   const openPort = createKubeletPortOpener(server, context.logger);
   const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, context.logger) : undefined;
-  const ingressProxy = { host: options.api.host };
+  const ingressProxy = { host: options.edgeAddress ?? options.api.host };
   const location = {
     clusterId,
     serviceRange: hostState.serviceRange,

@@ -87,6 +87,8 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, Contai
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
   readonly edge?: IngressProxySetting | undefined;
+  /** The ingress proxy's listen address, if it is not the API's. */
+  readonly edgeAddress?: string | undefined;
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   readonly imagePullsMax?: number | undefined;
@@ -232,7 +234,7 @@ async function startComponents(
         publishPodListener(served, listener, ensureCertificates),
       )
     : undefined;
-  const ingressProxy = { host, isOff: await isIngressProxyOff(store) };
+  const ingressProxy = { host: options.edgeAddress ?? host, isOff: await isIngressProxyOff(store) };
   const location = {
     clusterId,
     serviceRange,

@@ -1,6 +1,7 @@
 /** Defines the authentication, authorization, admission and audit flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addToList } from './list-flag.js';
+import { emitFlag } from './shared-flags.js';
 import { withTeamDashboardFlags } from './dashboard-flags.js';
 import { BUNDLE_NAMES, BUNDLES_FLAG, parseBundleNames } from '../../schemas/custom/crd-bundles.js';
 
@@ -36,9 +37,7 @@ export function withBundlesFlag(command: Command): Command {
   const known: readonly string[] = BUNDLE_NAMES;
   const help = `Comma-separated bundles of CRDs not to install: ${known.join(', ')} (see docs/reference/clients.md#bundled-crds)`;
   return command.option(`${BUNDLES_FLAG} <list>`, help, (text: string, before: string | undefined) => {
-    if (before !== undefined && before !== text)
-      throw new InvalidArgumentError(`Give the flag once, as ${BUNDLES_FLAG} ${before},${text}.`);
-    if (parseBundleNames(text).every((name) => known.includes(name))) return text;
+    if (parseBundleNames(text).every((name) => known.includes(name))) return addToList(text, before);
     throw new InvalidArgumentError(`The bundles are ${known.join(', ')}.`);
   });
 }
@@ -78,6 +77,7 @@ export function withAuditFlags(command: Command): Command {
       'Enable audit logging with this audit Policy file (see docs/security/admission.md#audit-logging)',
     )
     .addOption(new Option('--audit-policy-file <file>').hideHelp())
+    .on('option:audit-policy-file', (file: string) => emitFlag(command, '--audit-policy', file))
     .option('--audit-log-path <file>', 'Path of the audit log (default: audit.log in the data directory)')
     .option('--audit-log-maxage <days>', 'Days to keep rotated audit logs (default: 366)', parseCount)
     .option('--audit-log-maxbackup <count>', 'Number of rotated audit logs to keep (default: 100)', parseCount)

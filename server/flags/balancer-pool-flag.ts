@@ -1,6 +1,7 @@
 /** Flags of the built-in load balancer, for every command that runs controllers. */
 import { type Command, Option } from 'commander';
 import { type BalancerSetting, parseBalancerPool } from '../../schemas/addresses/balancer-pool.js';
+import { addToList } from './list-flag.js';
 
 export interface BalancerPoolFlag {
   readonly loadBalancer?: 'on' | 'off' | undefined;
@@ -18,6 +19,7 @@ export const withBalancerPool = (command: Command): Command =>
     .option(
       '--load-balancer-pool <ranges>',
       "Unused addresses in the nodes' network for LoadBalancer Services, e.g. 192.168.1.240-192.168.1.250 (default: the nodes' addresses)",
+      addToList,
     );
 
 /** Returns undefined for the default, the nodes' own addresses. Throws a one-line Error for invalid flags. */

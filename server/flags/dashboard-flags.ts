@@ -1,5 +1,6 @@
 /** The flags of the dashboard. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { addToList } from './list-flag.js';
 import { parseHostAndPort } from './shared-flags.js';
 
 export interface LocalDashboardFlags {
@@ -50,10 +51,12 @@ export function withTeamDashboardFlags(command: Command): Command {
     .option(
       '--dashboard-oidc-scopes <list>',
       'Scopes besides openid (default: those of email, profile, groups and offline_access that the issuer supports)',
+      addToList,
     )
     .option(
       '--dashboard-oidc-auth-params <list>',
       'More parameters of the authorization request, such as prompt=consent,hd=example.com',
+      addToList,
     );
 }
 
@@ -82,9 +85,4 @@ export function withLocalDashboardFlags(command: Command): Command {
       parsePort,
     )
     .addOption(new Option('--no-dashboard', 'Do not serve the dashboard on 127.0.0.1').conflicts('dashboardPort'));
-}
-
-/** Maps each flag's name to its value, which is undefined or false if the flag was not given. */
-export function localDashboardFlagValues(flags: LocalDashboardFlags): Readonly<Record<string, unknown>> {
-  return { '--no-dashboard': flags.dashboard === false, '--dashboard-port': flags.dashboardPort };
 }

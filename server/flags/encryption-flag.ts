@@ -1,6 +1,7 @@
 /** `--encryption-config`, for every process that uses the store. */
 import path from 'node:path';
 import { type Command, Option } from 'commander';
+import { emitFlag } from './shared-flags.js';
 
 const kubernetesName = 'encryption-provider-config';
 
@@ -13,5 +14,5 @@ export function addEncryptionFlag(command: Command, more = ''): Command {
   return command
     .option('--encryption-config <file>', help, (file) => path.resolve(file))
     .addOption(new Option(`--${kubernetesName} <file>`).hideHelp())
-    .on(`option:${kubernetesName}`, (file: string) => command.setOptionValue('encryptionConfig', path.resolve(file)));
+    .on(`option:${kubernetesName}`, (file: string) => emitFlag(command, '--encryption-config', file));
 }

@@ -7,6 +7,7 @@ import {
   type ProxySettings,
 } from '../../node-agent/ingress-proxy/haproxy/proxy-settings.js';
 import { ipRangeText, parseIpRange } from '../../schemas/go/ip-address.js';
+import { addToList } from './list-flag.js';
 
 const PORT_MAX = 65_535;
 const RANGES_MAX = 100;
@@ -66,10 +67,6 @@ export function withIngressProxyFlags(command: Command): Command {
 export const pickIngressProxyFlags = (options: IngressProxyFlags): IngressProxyFlags =>
   Object.fromEntries(keys.flatMap((key) => (options[key] === undefined ? [] : [[key, options[key]]])));
 
-/** Maps each flag's name on the command line to its value. */
-export const ingressProxyFlagValues = (options: IngressProxyFlags): Record<string, string | undefined> =>
-  Object.fromEntries(keys.map((key) => [FLAGS[key].usage.split(' ')[0], options[key]]));
-
 export function proxySettingsOf(flags: IngressProxyFlags): ProxySettings {
   const ranges = (text = 'none') => (text === 'none' ? [] : text.split(','));
   const number = (text: string | undefined, unit: number) => (text ? Number.parseInt(text, 10) * unit : undefined);
@@ -90,9 +87,9 @@ function parsePorts(text: string): string {
   return text;
 }
 
-function parseRanges(text: string): string {
+function parseRanges(text: string, before?: string): string {
   if (text === 'none') return text;
-  const words = text.split(',').map((word) => word.trim());
+  const words = addToList(text, before === 'none' ? undefined : before).split(',').map((word) => word.trim());
   if (words.length > RANGES_MAX) throw new InvalidArgumentError(`Give at most ${RANGES_MAX} CIDRs.`);
   const ranges = words.map((word) => {
     const range = parseIpRange(word.includes('/') ? word : `${word}/${word.includes(':') ? 128 : 32}`);

@@ -30,7 +30,7 @@ export const withNetworkPluginFlags = (command: Command): Command =>
     .addOption(providerOption('--service-proxy', 'What routes Services, with --network-plugin external'))
     .addOption(providerOption('--network-policies', 'What enforces NetworkPolicies, with --network-plugin external'));
 
-export const networkPluginFlagValues = (flags: NetworkPluginFlags) => ({
+const networkPluginFlagValues = (flags: NetworkPluginFlags) => ({
   '--network-plugin': flags.networkPlugin,
   '--service-proxy': flags.serviceProxy,
   '--network-policies': flags.networkPolicies,

@@ -1,4 +1,5 @@
 /** The flags of the server processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from them. */
+import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addToList } from './list-flag.js';
 import { examples } from '../process/command-line.js';
@@ -72,7 +73,7 @@ export function defineUp(program: Command): Command {
     )
     .option(
       '--api <host:port>',
-      'API listen address; port 0 picks a free port (default: the last port used, else 127.0.0.1:6443 or the next free port)',
+      'API listen address; port 0 picks a free port (default: as at the last start, else 127.0.0.1:6443 or the next free port)',
       parseHostAndPort,
     )
     .addOption(runtimeOption('docker if available'))
@@ -81,13 +82,13 @@ export function defineUp(program: Command): Command {
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
     .option('--no-seccomp-default', seccompHelp)
-    .option('--system-reserved <list>', reservedHelp)
+    .option('--system-reserved <list>', reservedHelp, addToList)
     .option('--image-credential-provider-config <file>', providersHelp)
     .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
-    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.up))
+    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.up), addToList)
     .option('--shutdown-grace-period <duration>', shutdownHelp)
     .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
-    .option('--dns-upstream <list>', dnsUpstreamHelp)
+    .option('--dns-upstream <list>', dnsUpstreamHelp, addToList)
     .option('--demo', 'Deploy deploy/examples/hello.yaml and print its URL', false)
     .option('--yes', 'Install missing packages without asking', false)
     .option('--bus <url>', 'Use NATS instead of the in-process bus, e.g. nats://127.0.0.1:4222 (requires --store)')
@@ -103,9 +104,14 @@ export function defineUp(program: Command): Command {
     .option('--rebalance', rebalanceHelp)
     .addOption(authorizationOption())
     .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
-    .option('--service-cidr <ranges>', `${serviceRangeHelp}; ${secondRangeHelp}`)
+    .option('--service-cidr <ranges>', `${serviceRangeHelp}; ${secondRangeHelp}`, addToList)
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
     .addOption(new Option('--edge <switch>', ingressProxyHelp).choices(['on', 'off']))
+    .option(
+      '--edge-address <address>',
+      "Listen address of the ingress proxy; 0.0.0.0 serves your sites to other machines (default: the API's)",
+      parseListenAddress,
+    )
     .option('-d, --detach', 'Run the cluster in the background, and return once it is ready')
     .option('--no-detach', 'Run in the foreground, even if the configuration file sets detach')
     .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)')
@@ -116,7 +122,7 @@ export function defineUp(program: Command): Command {
         '--demo',
         '--runtime simulated --nodes 100',
         `--nodes 1000 --node-shapes ${exampleDisplayPath('node-shapes.yaml')}`,
-        '--data /var/lib/troupe --api 0.0.0.0:6443',
+        '--data /var/lib/troupe --edge-address 0.0.0.0',
         '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
       ]),
     );
@@ -191,7 +197,7 @@ export function defineHost(program: Command): Command {
     .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
     .option('--rebalance', `${rebalanceHelp}; must match on all hosts`)
-    .option('--service-cidr <range>', serviceRangeHelp)
+    .option('--service-cidr <range>', serviceRangeHelp, addToList)
     .addOption(new Option('--edge <switch>', ingressProxyHelp).choices(['on', 'off']))
     .addHelpText(
       'after',
@@ -205,7 +211,7 @@ export function defineGateway(program: Command): Command {
     .description('Run a stateless Kubernetes API server')
     .option('--data-dir, --data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
     .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)
-    .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`)
+    .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`, addToList)
     .option(
       '--apiserver-cert-extra-sans <list>',
       "Additional names and addresses for the serving certificate, such as a load balancer's",
@@ -240,7 +246,7 @@ export function defineNode(program: Command): Command {
     .option(
       '--control-plane-endpoints <list>',
       "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
-      (list: string) => list.split(',').map(parseHostAndPort),
+      (list: string, before: readonly object[] = []) => [...before, ...list.split(',').map(parseHostAndPort)],
     )
     .option(
       '--kubelet-port <port>',
@@ -252,13 +258,13 @@ export function defineNode(program: Command): Command {
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
     .option('--no-seccomp-default', seccompHelp)
-    .option('--system-reserved <list>', reservedHelp)
+    .option('--system-reserved <list>', reservedHelp, addToList)
     .option('--image-credential-provider-config <file>', providersHelp)
     .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
-    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node))
+    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node), addToList)
     .option('--shutdown-grace-period <duration>', shutdownHelp)
     .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
-    .option('--dns-upstream <list>', dnsUpstreamHelp)
+    .option('--dns-upstream <list>', dnsUpstreamHelp, addToList)
     .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
     .option('--yes', 'Install missing packages without asking', false)
@@ -269,6 +275,12 @@ export function defineNode(program: Command): Command {
         '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
       ]),
     );
+}
+
+function parseListenAddress(text: string): string {
+  if (isIP(text) === 0 || text.includes('%'))
+    throw new InvalidArgumentError('Must be an IP address without a port, such as 0.0.0.0; --edge-ports sets the ports.');
+  return text;
 }
 
 function parseKubeletPort(text: string): number {

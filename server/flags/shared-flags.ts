@@ -1,10 +1,16 @@
 /** Flags and argument parsers that several commands share. */
+import type { EventEmitter } from 'node:events';
 import { type Command, InvalidArgumentError } from 'commander';
 
 /** Rejects an empty path, such as an unset shell variable produces, because it would mean the current directory. */
 export function parseDirectory(text: string): string {
   if (text === '') throw new InvalidArgumentError('Must not be empty.');
   return text;
+}
+
+/** Has the same effect as the flag on the command line, which makes another flag its alias. */
+export function emitFlag(command: Command, flag: string, value: string): void {
+  (command as unknown as EventEmitter).emit(`option:${flag.slice(2)}`, value);
 }
 
 export const integerUpTo = (max: number) => (text: string) => {

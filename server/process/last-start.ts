@@ -1,21 +1,33 @@
-/** Records how `troupe up` was started, so that a backup can include its flags and the files that they name. */
+/**
+ * Records how `troupe up` was started, so that the next start keeps its settings, and a backup can include its flags
+ * and the files that they name.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import type { SettingFlags } from '../../schemas/fleet/settings.js';
+import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 import { LAST_START_FILE } from './machine-directories.js';
 
-interface LastStart {
+/** Release 0.2.0 reads and writes only `cwd` and `args`. cli/commands/up/kept-settings.ts describes the other fields. */
+export interface LastStart {
   readonly cwd: string;
+  /** Includes the keys of the configuration file, and the kept flags. */
   readonly args: readonly string[];
+  readonly typed?: SettingFlags;
+  readonly settings?: SettingFlags;
+  readonly pending?: SettingFlags;
 }
 
-export function saveLastStart(dataDirectory: string, args: readonly string[]): void {
-  const start: LastStart = { cwd: process.cwd(), args };
+export function saveLastStart(dataDirectory: string, start: LastStart): void {
   writeFileAtomicSync(path.join(dataDirectory, LAST_START_FILE), `${JSON.stringify(start)}\n`, 0o600);
 }
 
-/** Undefined if an older version started the cluster. */
+/** Undefined if an older version started the cluster. Throws a one-line Error if the file is damaged. */
 export function readLastStart(dataDirectory: string): LastStart | undefined {
   const file = path.join(dataDirectory, LAST_START_FILE);
-  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+  if (!existsSync(file)) return undefined;
+  const start = tryParseJson(readFileSync(file, 'utf8')) as LastStart | null | undefined;
+  if (typeof start?.cwd === 'string' && Array.isArray(start.args)) return start;
+  throw new Error(`${file}, which has the cluster's settings, is damaged: delete it, and start with all your flags`);
 }

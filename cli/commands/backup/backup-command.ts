@@ -1,6 +1,7 @@
 /** Defines `troupe backup`. */
 import type { Command } from 'commander';
 import { collectValues } from '../../../server/flags/access-flags.js';
+import { addToList } from '../../../server/flags/list-flag.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withFleetFlag } from '../../flags/shared-flags.js';
@@ -75,6 +76,7 @@ function addPolicyCommands(backup: Command): void {
     .option(
       '--keep <list>',
       'How many last snapshots to keep, and of hours, days, weeks, months and years (at first: 5,0h,7d,4w,6m,0y)',
+      addToList,
     )
     .option('--pause-limit <duration>', 'How long a pod may be frozen (at first: 10s)')
     .option('--exclude-site <name>', "Skip this site's volumes; repeatable", collectValues)

@@ -1,16 +1,14 @@
 /** `troupe backup FILE`. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { Command } from 'commander';
 import { hasSharedStore, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import { backup, type CopyCluster, copyFleet } from '../../../fleet/backup/backup.js';
 import { embedFiles } from '../../../fleet/settings/setting-files.js';
-import { flagAliases, settingCatalog } from '../../../fleet/settings/setting-flags.js';
+import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
-import type { SettingValues } from '../../../schemas/fleet/settings.js';
+import type { SettingFlags, SettingValues } from '../../../schemas/fleet/settings.js';
 import { nearestWord } from '../../../schemas/nearest-word.js';
-import { defineUp } from '../../../server/flags/process-flags.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { networkFile } from '../../../server/node/machine-network.js';
@@ -22,6 +20,7 @@ import { isInteractive } from '../../../server/process/prompt.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { troupeVersion } from '../../../server/process/version.js';
+import { parseFlagValues, pickFlags } from '../up/flag-values.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
 
 /** These apply to one start only, or are in machine.json. */
@@ -92,21 +91,7 @@ export function readStartFlags(data: string): SettingValues | undefined {
   return { flags: { ...Object.fromEntries(saved), ...container, ...embedded.flags }, files: embedded.files };
 }
 
-function parseLastStart(data: string): Record<string, string[]> | undefined {
+function parseLastStart(data: string): SettingFlags | undefined {
   const last = readLastStart(data);
-  if (!last) return undefined;
-  const up = defineUp(new Command());
-  const flags: Record<string, string[]> = {};
-  for (const option of up.options.filter(({ long }) => !UNSAVED.test(long!))) {
-    const flag = flagAliases[option.long!] ?? option.long!;
-    const resolve = (value: string) =>
-      (settingCatalog().get(flag)?.isPath || flag === '--store-ca-file') && value !== '-'
-        ? path.resolve(last.cwd, value)
-        : value;
-    up.on(`option:${option.name()}`, (value?: string) => {
-      flags[flag] = typeof value === 'string' ? [...(flags[flag] ?? []), resolve(value)] : [];
-    });
-  }
-  up.parseOptions([...last.args]);
-  return flags;
+  return last && pickFlags(parseFlagValues(last.args, last.cwd), (flag) => !UNSAVED.test(flag));
 }

@@ -16,6 +16,7 @@ import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
 import { CRI_SOCKET_HELP, parseRuntimeFlag, runtimeOption } from '../../../server/flags/runtime-flag.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { addRestart, addSettings } from '../settings/settings-commands.js';
 import { withClusterOrFleet } from '../backup/claim-commands.js';
 
 const defaultDataDirectory = '/var/lib/troupe-machine';
@@ -81,6 +82,7 @@ export function addFleet(program: Command): void {
   addMachines(program);
   addEnrolment(program);
   addSettings(program);
+  addRestart(program, allowUnsafeOption());
   addUpgrade(program);
   addShards(program);
   const store = program
@@ -96,39 +98,6 @@ export function addFleet(program: Command): void {
     .option('--address <address>', "This machine's new IP address, if it has changed", parseIpAddress)
     .action(async (options) =>
       printResult((await import('../../../fleet/recovery/recover-store.js')).recoverStore(options)),
-    );
-}
-
-function addSettings(program: Command): void {
-  const settings = program
-    .command('settings')
-    .description("Show and change a multi-node cluster's settings (the flags of `troupe init` and `troupe join`)")
-    .helpCommand(false);
-  const withChangeFlags = (command: Command) =>
-    withAdminFlags(command)
-      .option('--machine <name>', 'Change the node settings of this machine only')
-      .option('--dry-run', 'Validate the change without applying it', false);
-  withFleetFlag(settings.command('list', { isDefault: true }))
-    .description('List the settings, and the revision that each control-plane node runs')
-    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
-    .action(async (options) => (await import('./show-settings.js')).listSettings(options));
-  withFleetFlag(settings.command('get'))
-    .description('Print the value of a cluster-wide setting, or the content of its file')
-    .argument('<name>', 'Flag name without the leading dashes, e.g. encryption-config')
-    .action(async (name, options) => (await import('./show-settings.js')).getSetting(name, options));
-  withSettings(withChangeFlags(settings.command('set')))
-    .description('Change settings and restart the affected processes, one control-plane node at a time')
-    .addHelpText(
-      'after',
-      examples('settings', ['set --authentication-config oidc.yaml', 'set --machine m2 --node-labels disk=ssd']),
-    )
-    .action(async (options) => (await import('../../../fleet/settings/change-settings.js')).setSettings(options));
-  withChangeFlags(settings.command('unset'))
-    .description('Reset settings to their defaults')
-    .argument('<names...>', 'Flag names without the leading dashes, e.g. load-balancer-pool')
-    .allowUnknownOption()
-    .action(async (names, options) =>
-      (await import('../../../fleet/settings/change-settings.js')).unsetSettings(names, options),
     );
 }
 

@@ -1,5 +1,6 @@
 /** `troupe k`: a small client for machines without kubectl. Its output and messages follow kubectl's. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { warnAboutRepeatedFlags } from '../../flags/repeated-flags.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { withHelpLayout } from '../../help-layout.js';
 import { commandStart, commandText } from '../../../server/process/command-line.js';
@@ -35,7 +36,7 @@ export async function k(args: readonly string[]): Promise<number> {
     const chosen = program.commands.find((command) => command.name() === argv[0]);
     const lost = checkNpmFlags(chosen, process.env);
     if (lost) throw new Error(lost);
-    await program.parseAsync(argv, { from: 'user' });
+    await warnAboutRepeatedFlags(program, (line) => stderr.line(line)).parseAsync(argv, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
     stderr.message(messageOf(error as Error));

@@ -1,6 +1,7 @@
 /** Defines `troupe logs`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { addToList } from '../../../server/flags/list-flag.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
@@ -20,7 +21,7 @@ export function addLogs(program: Command): void {
     .option('-n, --namespace <name>', "Namespace (default: the kubeconfig's)")
     .addOption(new Option('-A, --all-namespaces', 'Search all namespaces that you may read').conflicts('namespace'))
     .option('-c, --container <name>', 'Only this container; with --system, this process')
-    .option('--node <names>', 'Only these nodes, comma-separated')
+    .option('--node <names>', 'Only these nodes, comma-separated', addToList)
     .option('--since <time>', 'Only lines after this time: a duration such as 2h or 3d, or an RFC 3339 time')
     .addOption(new Option('--until <time>', 'Only lines before this time, in the same forms').conflicts('follow'))
     .option('--grep <pattern>', 'Only lines that match this regular expression (RE2 syntax)')

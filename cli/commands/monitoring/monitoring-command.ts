@@ -1,6 +1,7 @@
 /** Defines `troupe monitoring`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { addToList } from '../../../server/flags/list-flag.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
@@ -15,7 +16,7 @@ export function addMonitoring(program: Command): void {
     .option('--scrape-interval <duration>', 'How often to scrape and to evaluate rules (default: 30s)')
     .option('--retention <duration>', 'How long to keep samples (default: 15d)')
     .option('--retention-size <size>', 'The disk space for samples (default: 2GB)')
-    .option('--exclude-jobs <list>', 'Comma-separated jobs not to scrape, e.g. node-exporter')
+    .option('--exclude-jobs <list>', 'Comma-separated jobs not to scrape, e.g. node-exporter', addToList)
     .option('--include-sites', 'Also scrape the nodes of sites, which uses their uplinks')
     .option('--no-include-sites', 'Stop scraping the nodes of sites')
     .option('--remote-write-url <url>', 'Forward all samples to this remote-write endpoint; "" stops that')

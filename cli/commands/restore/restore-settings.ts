@@ -11,7 +11,10 @@ import { hasAddress } from '../../../node-agent/network/machine-routes.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import { collectValues } from '../../../server/flags/access-flags.js';
 import { networkFile } from '../../../server/node/machine-network.js';
-import { machineFiles } from '../../../server/node/persisted-machine.js';
+import { machineFiles, type PersistedMachine } from '../../../server/node/persisted-machine.js';
+import { saveLastStart } from '../../../server/process/last-start.js';
+import { toArguments } from '../up/flag-values.js';
+import { settingsAmong } from '../up/kept-settings.js';
 
 export interface StartOverrides {
   readonly api?: string;
@@ -27,7 +30,7 @@ export function restoreSettings(
   { api, runtime }: StartOverrides,
   isBesideOriginal: boolean,
 ): string[] {
-  restoreMachineFiles(data, saved);
+  restoreMachineFiles(data, saved, isBesideOriginal);
   const { flags = {}, files = {} } = start ?? {};
   // The replaced store may need the keys that an earlier restore wrote.
   const name = `settings-${Date.now()}`;
@@ -35,7 +38,8 @@ export function restoreSettings(
   for (const [file, text] of Object.entries(files))
     writeState({ data }, path.join(name, path.basename(file)), text.split(DIRECTORY_PLACEHOLDER).join(directory));
   const isForeign = (flag: string, value: string): boolean => {
-    if (flag === '--api') return !api && ((isBesideOriginal && !value.endsWith(':0')) || !isListenable(value));
+    if (flag === '--api') return !api && ((isBesideOriginal && !value.endsWith(':0')) || !isListenable(hostOf(value)));
+    if (flag === '--edge-address') return isBesideOriginal || !isListenable(value);
     if (flag === '--node-container') return value === 'on' && (runtime ?? 'docker') !== 'docker';
     if (flag === '--audit-log-path') return value !== '-' && dataDirectory !== data;
     return flag === '--dashboard-port'
@@ -43,26 +47,41 @@ export function restoreSettings(
       : !!settingCatalog().get(flag)?.isPerMachine && !existsSync(value);
   };
   const config: Record<string, unknown> = { data };
+  const restored: Record<string, readonly string[]> = {};
   const dropped: string[] = [];
   for (const [flag, values] of Object.entries(flags)) {
     const placed = values.map((value) => (Object.hasOwn(files, value) ? path.join(directory, value) : value));
     const isList = settingCatalog().get(flag)?.option.parseArg === collectValues;
-    if (isForeign(flag, values.at(-1) ?? '')) dropped.push(`${flag} ${values.at(-1)}`);
-    else config[flag.slice(2)] = isList ? placed : (placed.at(-1) ?? true);
+    if (isForeign(flag, values.at(-1) ?? '')) {
+      dropped.push(`${flag} ${values.at(-1)}`);
+      continue;
+    }
+    restored[flag] = isList ? placed : placed.slice(-1);
+    config[flag.slice(2)] = isList ? placed : (placed.at(-1) ?? true);
   }
+  // The backup's settings replace those of the directory, and a later start needs no file to keep them.
+  const settings = settingsAmong(restored, restored);
+  if (start) saveLastStart(data, { cwd: data, args: toArguments(restored), typed: {}, settings });
   writeState({ data }, CONFIG, stringify({ ...config, ...(api && { api }), runtime }));
   return dropped;
 }
 
-function isListenable(hostAndPort: string): boolean {
-  const host = hostAndPort.slice(0, hostAndPort.lastIndexOf(':')).replace(/^\[|\]$/g, '');
+const hostOf = (hostAndPort: string): string =>
+  hostAndPort.slice(0, hostAndPort.lastIndexOf(':')).replace(/^\[|\]$/g, '');
+
+function isListenable(host: string): boolean {
   return !isIP(host) || /^(127\.|0\.0\.0\.0$|::1?$)/.test(host) || hasAddress(host);
 }
 
 /** Existing files stay, because they describe the containers and the network that this machine has now. */
-function restoreMachineFiles(data: string, saved: Readonly<Record<string, string>>): void {
+function restoreMachineFiles(data: string, saved: Readonly<Record<string, string>>, isBesideOriginal: boolean): void {
+  const convertMachine = (text: string): string => {
+    const { apiHost, ...machine }: PersistedMachine = JSON.parse(text);
+    const api = apiHost !== undefined && !isBesideOriginal && isListenable(apiHost) && { apiHost };
+    return JSON.stringify({ ...machine, ...api, docker: undefined, cri: undefined });
+  };
   const portable: Readonly<Record<string, (text: string) => string>> = {
-    [machineFiles[0]]: (text) => JSON.stringify({ ...JSON.parse(text), docker: undefined, cri: undefined }),
+    [machineFiles[0]]: convertMachine,
     [machineFiles[1]]: (text) => text,
     [networkFile]: (text) => JSON.stringify({ network: JSON.parse(text).network }),
   };

@@ -6,6 +6,8 @@ import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:f
 import path from 'node:path';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { describeDashboard } from './dashboard-line.js';
+import { isKept } from './flag-lifetimes.js';
+import { describeFlags, parseFlagValues } from './flag-values.js';
 import { printNextSteps } from './next-steps.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { isOwnBuild, type RunFile, runningCluster } from '../../../server/process/run-file.js';
@@ -26,11 +28,15 @@ export async function attach(
   const stop = commandLine('down', [...dataFlag(dataDirectory), '--keep-pods']);
   if (run.flags?.['--no-controllers'] && options.controllers !== false)
     progress.print(`Its controllers are still off. To start them, stop it first (pods keep running): ${stop}`);
-  const others = ignoredFlags(options, run);
-  if (others.length > 0)
+  const others = Object.entries(ignoredFlags(parseFlagValues(options.args, process.cwd()), run));
+  if (others.length > 0) {
+    const names = others.map(([flag, values]) => describeFlags({ [flag]: values })).join(', ');
+    const set = commandLine('settings', ['set', ...dataFlag(dataDirectory)]);
+    const advice = others.every(([flag]) => isKept(flag)) ? `pass them to \`${set}\`, or ` : '';
     progress.print(
-      `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${stop}`,
+      `The running cluster ignores ${names}. To change flags, ${advice}stop it first (pods keep running): ${stop}`,
     );
+  }
   if (!isOwnBuild(run))
     progress.print(
       `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataDirectory))}`,
@@ -40,8 +46,10 @@ export async function attach(
   printNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime, dashboard }, progress);
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
-  if (options.demo)
-    await (await import('./demo.js')).startDemo({ kubeconfigPath, runtime: run.runtime, yes: options.yes, progress });
+  // A background process only serves the demo's page.
+  const onDeleted = process.connected ? () => process.exit(0) : undefined;
+  const demo = { kubeconfigPath, runtime: run.runtime, yes: options.yes, progress, onDeleted };
+  if (options.demo) await (await import('./demo.js')).startDemo(demo);
   if (process.connected) (await import('./detached-start.js')).reportReady();
   if (!options.detach) await followLog(dataDirectory);
   process.exit(0);

@@ -5,7 +5,8 @@ import type { Session } from '../../../client/session.js';
 import type { ReadyPod, ReadyPods } from './ready-pods.js';
 
 const podPort = 8080;
-const firstPort = 8080;
+/** Near the dashboard's, and away from the ports that applications publish. */
+const firstPort = 6580;
 const portsTried = 20;
 const answerDeadlineMs = 5_000;
 const connectionsMax = 200;
@@ -13,17 +14,15 @@ const connectionsMax = 200;
 /** Responds on behalf of a pod whose address cannot be reached. */
 export type Responder = (pod: ReadyPod, request: IncomingMessage, response: ServerResponse) => void;
 
-/**
- * Listens on 127.0.0.1:8080 or the next free port, and resolves with the URL. `sparesFirstPort` leaves 8080 to the
- * ingress proxy of a user without root. Does not keep the process alive.
- */
-export async function startForwarder(pods: ReadyPods, respond?: Responder, sparesFirstPort = false): Promise<string> {
+/** Listens on 127.0.0.1 until `signal` is aborted, and resolves with the URL. Does not keep the process alive. */
+export async function startForwarder(pods: ReadyPods, signal: AbortSignal, respond?: Responder): Promise<string> {
   const server = http.createServer((request, response) => answer(pods.roundRobin(), request, response, respond));
   server.maxConnections = connectionsMax;
-  for (let port = firstPort + Number(sparesFirstPort); ; port++) {
+  for (let port = firstPort; ; port++) {
     try {
       await listen(server, port < firstPort + portsTried ? port : 0);
       server.unref();
+      signal.addEventListener('abort', () => server.close().closeAllConnections());
       return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;

@@ -13,7 +13,9 @@ import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { exampleFile } from '../../../server/process/installation.js';
 import { apply } from '../k/apply.js';
-import { openSession } from '../../../client/session.js';
+import { collectionOf } from '../../../client/resource-types.js';
+import { openSession, type Session } from '../../../client/session.js';
+import { followCollection } from '../../../client/transport/follow-collection.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { ReadyPods } from './ready-pods.js';
 
@@ -24,6 +26,8 @@ export interface DemoOptions {
   /** Install missing packages without asking. */
   readonly yes: boolean;
   readonly progress: Progress;
+  /** Called when the page is no longer served, because the Deployment was deleted. */
+  readonly onDeleted?: (() => void) | undefined;
 }
 
 const replicas = 3;
@@ -62,18 +66,31 @@ async function run(options: DemoOptions): Promise<void> {
   for (const line of lines) progress.print(line);
   if (failed) throw new Error('failed to apply deploy/examples/hello.yaml');
   const pods = new ReadyPods(session, 'app=hello');
-  void pods.follow();
+  const deleted = await watchForDeletion(session);
+  void pods.follow(deleted);
   await progress.step('Waiting for the demo pods', () => untilReady(pods, options));
   const url = await startForwarder(
     pods,
+    deleted,
     isInContainer
       ? proxyResponder(session)
       : isReal
         ? undefined
         : simulatedResponder(readFileSync(path.join(directory, 'page.html'), 'utf8')),
-    isInContainer,
   );
+  deleted.addEventListener('abort', () => options.onDeleted?.());
   announce(url, pods, { ...options, isInContainer });
+}
+
+/** Returns a signal that is aborted when the demo's Deployment is deleted. */
+async function watchForDeletion({ client, types, namespace }: Session): Promise<AbortSignal> {
+  const deletion = new AbortController();
+  const deployments = collectionOf(types.named('deployments'), namespace, { fieldSelector: 'metadata.name=hello' });
+  const listener = (_key: string, deployment?: object): void => {
+    if (!deployment) deletion.abort();
+  };
+  await followCollection(client.requests, new SystemClock(), deployments, { listener }, deletion.signal);
+  return deletion.signal;
 }
 
 /** The container has a busybox for the engine's architecture. */

@@ -32,14 +32,14 @@ export class ReadyPods {
     return [...all.slice(start), ...all.slice(0, start)];
   }
 
-  /** Watches until the process exits, across any outage. */
-  follow(): Promise<void> {
+  /** Watches until `signal` is aborted, across any outage. */
+  follow(signal: AbortSignal): Promise<void> {
     const { client, types, namespace } = this.session;
     const pods = collectionOf(types.named('pods'), namespace, { labelSelector: this.labelSelector });
     const listener = (key: string, pod?: ApiObject) => (pod ? this.#update(key, pod) : this.#ready.delete(key));
     // A watch from version 0 begins with the existing pods, so there is no first list that could fail.
     const follower = { listener, retryMaxMs, listed: { items: [], resourceVersion: '0' } };
-    return followCollection(client.requests, new SystemClock(), pods, follower, new AbortController().signal);
+    return followCollection(client.requests, new SystemClock(), pods, follower, signal);
   }
 
   #update(key: string, { metadata, spec, status }: ApiObject): void {

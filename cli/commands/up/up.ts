@@ -1,7 +1,7 @@
 /** `troupe up`: runs a single-node cluster in the foreground. */
 import path from 'node:path';
 import type { AccessFlags } from '../../../server/auth/access-options.js';
-import { apiPortsOf } from '../../../server/api/api-ports.js';
+import { apiPortsOf, DEFAULT_API_HOST } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
 import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
@@ -22,7 +22,6 @@ import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
 import { describeDashboard } from './dashboard-line.js';
 import { askForNodeContainer, locateNode } from './node-location.js';
-import { saveLastStart } from '../../../server/process/last-start.js';
 import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
@@ -30,6 +29,7 @@ import type { SchedulerConfiguration } from '../../../actors/scheduler/profiles/
 import { removeRunFile, runningCluster, writeRunFile } from '../../../server/process/run-file.js';
 import { parseServiceRangeFlag } from '../../../server/control-plane/service-ranges.js';
 import { effectiveFlags } from './start-flags.js';
+import { StartSettings } from './start-settings.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
@@ -51,7 +51,9 @@ export interface UpOptions
     ContainmentFlags,
     TracingFlags {
   /** The command line, including the flags of `--config`. */
-  readonly args?: readonly string[];
+  readonly args: readonly string[];
+  /** The command line without them. */
+  readonly typedArgs: readonly string[];
   readonly config?: string;
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
@@ -67,6 +69,7 @@ export interface UpOptions
   readonly encryptionConfig?: string;
   readonly network?: NetworkSwitch;
   readonly edge?: IngressProxySetting;
+  readonly edgeAddress?: string;
   readonly serviceCidr?: string;
   readonly kubeconfigMerge?: boolean;
   readonly nodeContainer?: 'on' | 'off' | undefined;
@@ -84,7 +87,6 @@ interface Cluster {
   stop(): Promise<void>;
 }
 
-const defaultHost = '127.0.0.1';
 /** The default of `--cluster`. */
 const unnamedCluster = 'troupe';
 
@@ -92,7 +94,6 @@ export async function up(options: UpOptions): Promise<void> {
   if (options.demo && options.controllers === false)
     throw new Error('--demo needs the controllers: remove --no-controllers');
   checkFeatureFlags(options, features);
-  const scheduler = await schedulerOf(options);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
   const found = runningCluster(dataDirectory);
@@ -100,7 +101,8 @@ export async function up(options: UpOptions): Promise<void> {
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
-  const answer = await askForNodeContainer(options, dataDirectory);
+  const settings = await StartSettings.load(options, dataDirectory);
+  const answer = await askForNodeContainer(settings.options, dataDirectory);
   if (options.detach)
     return (await import('./detached-start.js')).startDetached(
       dataDirectory,
@@ -111,24 +113,21 @@ export async function up(options: UpOptions): Promise<void> {
   const isNew = createDataDirectory(dataDirectory);
   if (options.config !== undefined) holdDataDirectoryOpen(dataDirectory);
   try {
-    await startInForeground(
-      { ...options, nodeContainer: answer ?? options.nodeContainer },
-      dataDirectory,
-      scheduler,
-      progress,
-    );
+    await startInForeground(settings, answer, dataDirectory, progress);
   } catch (error) {
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
-    throw error;
+    throw settings.explain(error as Error);
   }
 }
 
 async function startInForeground(
-  given: UpOptions,
+  settings: StartSettings,
+  nodeContainer: UpOptions['nodeContainer'],
   dataDirectory: string,
-  scheduler: SchedulerConfiguration | undefined,
   progress: Progress,
 ): Promise<void> {
+  const given = { ...settings.options, ...(nodeContainer && { nodeContainer }) };
+  const scheduler = await schedulerOf(given);
   const persisted = readPersistedMachine(dataDirectory);
   const remembered = {
     authorizationMode: given.authorizationMode ?? persisted?.authorizationMode,
@@ -137,6 +136,7 @@ async function startInForeground(
   };
   const options = { ...given, ...remembered };
   const { api } = options;
+  const apiHost = api?.host ?? persisted?.apiHost ?? DEFAULT_API_HOST;
   const resolved = await resolveMachineOptions(options, dataDirectory, progress);
   const machine = await locateNode(resolved, options, dataDirectory, progress);
   if (machine.runtime !== 'simulated') assertNotRunningCopy(dataDirectory);
@@ -149,7 +149,7 @@ async function startInForeground(
       : dashboardPortsOf(options.dashboardPort, persisted?.dashboardPort, api?.port);
   const cluster = await startCluster(
     options,
-    { apiPorts, dashboardPorts },
+    { apiHost, apiPorts, dashboardPorts },
     dataDirectory,
     machine,
     scheduler,
@@ -158,16 +158,11 @@ async function startInForeground(
   const { url, kubeconfigPath, dashboardPort } = cluster;
   const dashboardUrl = dashboardPort === undefined ? undefined : loopbackUrl(dashboardPort);
   const dashboard = await describeDashboard(dashboardUrl, dataDirectory);
-  const flags = effectiveFlags(options, machine, url);
   hideFromGit(dataDirectory); // Only now, so that a rejected directory stays unchanged.
+  persistMachine(dataDirectory, machine, { apiHost, apiPort: cluster.port, dashboardPort, ...remembered });
+  settings.save();
+  const flags = effectiveFlags(settings.flags, machine, url);
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
-  saveLastStart(dataDirectory, options.args ?? []);
-  persistMachine(dataDirectory, machine, {
-    apiHost: api?.host ?? defaultHost,
-    apiPort: cluster.port,
-    dashboardPort,
-    ...remembered,
-  });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
   const clientStops =
     options.controllers === false ? [] : startClients(cluster, dataDirectory, options.bus !== undefined, progress);
@@ -176,12 +171,8 @@ async function startInForeground(
     return cluster.stop();
   };
   stopOnSignals({ ...cluster, stop }, dataDirectory, machine, progress);
+  for (const line of settings.describe()) progress.print(line);
   announce({ ...cluster, dashboard }, apiPorts, machine, progress);
-  // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
-  if (!api && persisted?.apiHost !== undefined && persisted.apiHost !== defaultHost)
-    progress.print(
-      `The API listens on ${defaultHost} only. The last start used --api ${persisted.apiHost}:${persisted.apiPort}`,
-    );
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(kubeconfigPath, progress);
   if (options.demo)
@@ -231,14 +222,13 @@ async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration |
 /** Starts an embedded cluster, or one on the given NATS and Redis. */
 async function startCluster(
   options: UpOptions,
-  { apiPorts, dashboardPorts }: Pick<EmbeddedOptions, 'apiPorts' | 'dashboardPorts'>,
+  { apiHost, apiPorts, dashboardPorts }: Pick<EmbeddedOptions, 'apiHost' | 'apiPorts' | 'dashboardPorts'>,
   dataDirectory: string,
   machine: MachineOptions,
   scheduler: SchedulerConfiguration | undefined,
   progress: Progress,
 ): Promise<Cluster> {
   const { bus, store, storeCaFile, cluster, allowChaos, authorizationMode, encryptionConfig } = options;
-  const apiHost = options.api?.host ?? defaultHost;
   if (bus && store) {
     const { startAllInOne } = await import('../../../server/cluster/all-in-one.js');
     return startAllInOne(
@@ -255,6 +245,7 @@ async function startCluster(
         network: options.network,
         ...(options.serviceCidr !== undefined && { serviceCidr: options.serviceCidr }),
         ...(options.edge && { edge: options.edge }),
+        edgeAddress: options.edgeAddress,
         loadBalancer: options.loadBalancer,
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
@@ -291,6 +282,7 @@ async function startCluster(
     encryptionConfig,
     network: options.network,
     edge: options.edge,
+    edgeAddress: options.edgeAddress,
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
     fastReplacement: options.fastReplacement,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { startTroupe, TroupeProcess } from '../../harness/cluster/troupe-process.js';
+import { runTroupe, startTroupe, TroupeProcess } from '../../harness/cluster/troupe-process.js';
 
 const secret = (name: string) => Buffer.alloc(32, name).toString('base64');
 const provider = (name: string) => ({ aesgcm: { keys: [{ name, secret: secret(name) }] } });
@@ -67,6 +67,7 @@ check(
     const fourth = await place.start('key3');
     t.is(await fourth.kubectl.ok('get secret login -o jsonpath={.data.word}'), btoa('in-the-open'));
     await fourth.stop();
+    await runTroupe(['settings', 'unset', 'encryption-config', '--data', place.data]);
     const refused = await new TroupeProcess({ data: place.data }).ended();
     t.is(refused.code, 1);
     t.regex(

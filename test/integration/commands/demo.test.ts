@@ -22,7 +22,7 @@ interface Who {
 async function duringDemo(
   t: ExecutionContext,
   runtime: 'docker' | 'simulated',
-  body: (url: string, output: () => string) => Promise<void>,
+  body: (url: string, output: () => string, data: string) => Promise<void>,
 ): Promise<void> {
   const data = newDataDirectory();
   const child = spawn(
@@ -41,7 +41,7 @@ async function duringDemo(
   });
   url.catch(() => {});
   try {
-    await body(await url, () => output);
+    await body(await url, () => output, data);
   } finally {
     const ended = once(child, 'close');
     await runTroupe(['down', '--purge', '--yes', '--data', data]);
@@ -52,6 +52,15 @@ async function duringDemo(
 
 const whoAnswers = async (url: string): Promise<Who> =>
   (await (await fetch(new URL('/cgi-bin/who', url))).json()) as Who;
+
+function untilClosed(url: string): Promise<boolean> {
+  const isClosed = (): Promise<boolean> =>
+    fetch(url, { method: 'HEAD' }).then(
+      () => false,
+      () => true,
+    );
+  return until(isClosed, (closed) => closed);
+}
 
 test.serial('with simulated pods, the page shows a notice and requests rotate among the pods', async (t) => {
   await duringDemo(t, 'simulated', async (url) => {
@@ -73,12 +82,15 @@ test.serial('a detached demo on a running cluster serves its page until the clus
   const [, url] = /Open +(http:\S+)/.exec(stderr)!;
   t.regex((await whoAnswers(url!)).pod, /^hello-/);
   await runTroupe(['down', '--data', data]);
-  const answer = () =>
-    whoAnswers(url!).then(
-      () => 'there',
-      () => 'gone',
-    );
-  t.is(await until(answer, (page) => page === 'gone'), 'gone');
+  t.true(await untilClosed(url!));
+});
+
+test.serial("the demo leaves port 8080 to applications, and its own port closes with its Deployment", async (t) => {
+  await duringDemo(t, 'simulated', async (url, _, data) => {
+    t.not(new URL(url).port, '8080');
+    await runTroupe(['k', 'delete', 'deployment', 'hello', '--data', data]);
+    t.true(await untilClosed(url));
+  });
 });
 
 withDocker(

@@ -1,7 +1,7 @@
 /** Runs the `sh` blocks of the getting-started and installation pages as they are written. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,7 +22,7 @@ const kubectl = findKubectl();
 const whyNoKubectl = kubectl.binary === undefined ? kubectl.why : undefined;
 const haproxy = findServer('haproxy');
 
-const SCRIPT_TIMEOUT_MS = 4 * 60_000;
+const SCRIPT_TIMEOUT_MS = 6 * 60_000;
 const STOP_TIMEOUT_MS = 60_000;
 
 /** Removes the clusters that a failed script leaves behind. Detached clusters are not in its process group. */
@@ -82,15 +82,6 @@ function signalGroup(group: number, signal: NodeJS.Signals): void {
 const unless = <Declare>(why: string | undefined, declare: Declare) =>
   why === undefined ? declare : (title: string) => test.skip(`${title} (skipped: ${why})`, () => {});
 
-unless(whyNoKubectl, onIsolatedMachine)(
-  'the quick start runs the demo, survives a crash and scales',
-  async (t, machine) => {
-    const output = await run(t, scriptOf('getting-started/quick-start.md'), machine);
-    t.regex(output, /^hello +\d\/5 /m);
-    t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
-  },
-);
-
 const whyNoTutorial = whyNoKubectl ?? whyNoServers() ?? (haproxy.binary === undefined ? haproxy.why : undefined);
 
 unless(whyNoTutorial, onIsolatedMachine)(
@@ -106,12 +97,26 @@ unless(whyNoTutorial, onIsolatedMachine)(
   },
 );
 
-onIsolatedMachine("the Compose guide's stack is built, updated and removed, and keeps its data", async (t, machine) => {
+const quickStart = (step: string): string => scriptOf('getting-started/quick-start.md', step);
+
+/** The README's two blocks, without the tests and the purge. Its first command runs in a terminal of its own. */
+function readmeScript(): string {
+  const blocks = readFileSync(path.join(root, 'README.md'), 'utf8').split('```');
+  const [start = ''] = blocks[1]!.trim().split(/ +#/);
+  const commands = blocks[3]!.split('\n').filter((line) => !line.includes('--purge'));
+  return [`${start} > first.log 2>&1 &`, "until grep 'Try next' first.log; do kill -0 $!; sleep 1; done", ...commands].join('\n');
+}
+
+unless(whyNoKubectl, onIsolatedMachine)('the README, the quick start and the Compose guide run in sequence on one cluster', async (t, machine) => {
   // Tests reach no registry, so Debian's busybox takes the place of the official image.
   const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
   await docker.getImage(TEST_IMAGE).tag({ repo: 'busybox', tag: '1.37' });
   const script = [
-    `troupe up --detach ${noUpstream.join(' ')}`,
+    readmeScript(),
+    ...['1. Start the cluster', '2. Use it', '3. Crash it', '4. Simulate a large cluster'].map(quickStart),
+    `troupe settings set ${noUpstream.join(' ')}`,
+    // The crash has ended the demo's page.
+    'troupe up --detach --demo',
     scriptOf('guides/compose.md', 'Deploy a stack'),
     'echo "ENV RELEASE=2" >> Dockerfile',
     'troupe stack deploy shop',
@@ -121,8 +126,12 @@ onIsolatedMachine("the Compose guide's stack is built, updated and removed, and 
     `troupe stack exec shop web sh -c 'echo "$RELEASE $(wget -qO- file_store:9000/note.txt)"'`,
     `troupe stack exec shop web sh -c 'exit 3' || echo "code $?"`,
     scriptOf('guides/compose.md', 'Remove a stack'),
+    quickStart('5. Clean up'),
+    'test ! -e .troupe',
   ];
   const output = await run(t, script.join('\n'), machine);
+  t.regex(output, /^hello +\d\/5 /m);
+  t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
   t.regex(output, /^web +created +healthy +\S+:8080->8000\/tcp$/m);
   t.regex(output, /^Hello$/m);
   t.regex(output, /^file_store +unchanged +healthy\nweb +updated /m);
@@ -138,6 +147,7 @@ unless(whyNoKubectl, onIsolatedMachine)(
     const [restore, deleteOldStore] = scriptOf('operations/restore.md', 'Restore from a file').split('\n');
     const script = [
       scriptOf('install/single-node.md', 'Start and stop'),
+      scriptOf('install/single-node.md', 'Settings'),
       scriptOf('security/access.md', 'Grant access'),
       'kubectl --kubeconfig jane.kubeconfig get secrets || true',
       'kubectl create configmap kept',
@@ -150,6 +160,7 @@ unless(whyNoKubectl, onIsolatedMachine)(
       'test ! -e .troupe',
     ];
     const output = await run(t, script.join('\n'), machine);
+    t.regex(output, /^--system-reserved +memory=100Mi +kept$/m);
     t.regex(output, /User "jane" cannot list resource "secrets"/);
     t.regex(output, /^kept +0 /m);
   },

@@ -15,7 +15,6 @@ import { createServer } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { deletionOrder } from '../../../server/node/data-directory.js';
-import { until } from '../../harness/deadlines.js';
 import { aConfigMap, aDeployment } from '../../harness/fixtures/a-workload.js';
 import { RoleProcess } from '../../harness/cluster/cluster-processes.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
@@ -295,7 +294,7 @@ check('a start without flags keeps the nodes that the cluster had', async (t) =>
   t.regex(third.output, /^--nodes 2 creates simulated nodes, which run no real containers\.$/m);
 });
 
-check('a start without flags exposes nothing new, and reports where the API no longer listens', async (t) => {
+check("a start without flags keeps the API's address and RBAC, until the address is unset", async (t) => {
   const data = aFolder(t);
   const flags = ['--runtime', 'simulated'];
   const first = await startTroupe(undefined, {
@@ -307,12 +306,12 @@ check('a start without flags exposes nothing new, and reports where the API no l
   const { port } = new URL(first.url);
   await first.stop();
   const second = await startTroupe(t, { data, asBefore: true, api: '', flags });
-  const closed = `The API listens on 127.0.0.1 only. The last start used --api 127.0.0.2:${port}\n`;
-  await until(
-    async () => second.output,
-    (output) => output.includes(closed),
-  );
+  t.is(second.url, `https://127.0.0.2:${port}`);
+  t.regex(second.output, new RegExp(`^Kept settings: --api 127.0.0.2:${port} --authorization-mode RBAC`, 'm'));
   t.is((await second.kubectl.run('auth can-i get secrets --as jane')).stdout, 'no\n');
+  await second.stop();
+  await runTroupe(['settings', 'unset', 'api', '--data', data]);
+  t.is(new URL((await startTroupe(t, { data, asBefore: true, api: '' })).url).hostname, '127.0.0.1');
 });
 
 check('a second start reports which of its flags do not apply to the running cluster', async (t) => {

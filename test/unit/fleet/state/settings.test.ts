@@ -109,7 +109,7 @@ test('settings that would keep a process from starting are rejected, naming the 
     [{ '--load-balancer-pool': ['many'] }, /--load-balancer-pool/],
     [{ '--service-cidr': ['10.42.0.0/16'], '--cluster-cidr': ['10.42.0.0/16'] }, /overlaps/],
     [{ '--apiserver-cert-extra-sans': ['https://api'] }, /neither a DNS name nor an IP address/],
-    [{ '--disable-crd-bundles': ['helm', 'backup'] }, /once, as --disable-crd-bundles helm,backup/],
+    [{ '--disable-crd-bundles': ['none-such', 'backup'] }, /The bundles are /],
     [{ '--kubelet-port': ['6443'] }, /^--kubelet-port 6443: the control plane uses/],
     [{ '--kubelet-port': ['12380'] }, /^--kubelet-port 12380: the control plane uses/],
     [{ '--system-reserved': ['gpu=1'] }, /--system-reserved/],

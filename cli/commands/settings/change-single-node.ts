@@ -1,0 +1,98 @@
+/** `troupe settings set` and `unset` for a cluster of `troupe up`. A running cluster is restarted. */
+import path from 'node:path';
+import type { ChangeOptions } from '../../../fleet/settings/change-settings.js';
+import { checkSettings } from '../../../fleet/settings/check-settings.js';
+import { embedFiles } from '../../../fleet/settings/setting-files.js';
+import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
+import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import { machineFiles, type PersistedMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { saveLastStart } from '../../../server/process/last-start.js';
+import { Progress } from '../../../server/process/progress.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { hasLifetime, isKept } from '../up/flag-lifetimes.js';
+import { parseFlagValues, pickFlags, toArguments } from '../up/flag-values.js';
+import type { StartRecord } from '../up/kept-settings.js';
+import { MACHINE_FIELDS } from '../up/machine-settings.js';
+import { planChange, type SettingsChange } from './plan-change.js';
+import { isContainerInit, openRestarter, type Restarter } from './restart-single-node.js';
+import { readSingleNodeState, resolveFlagName, type SingleNodeState } from './single-node-state.js';
+
+export function setSettings(data: string, options: ChangeOptions): Promise<void> {
+  if (!options.settings)
+    throw new Error(`specify at least one setting: \`${commandLine('settings', ['set', '--help'])}\` lists them`);
+  for (const flag of Object.keys(options.settings)) resolveFlagName(flag);
+  return change(data, { set: parseFlagValues(toArguments(options.settings), process.cwd()), unset: [] }, options);
+}
+
+export const unsetSettings = (data: string, names: readonly string[], options: ChangeOptions): Promise<void> =>
+  change(data, { set: {}, unset: names.map(resolveFlagName) }, options);
+
+async function change(data: string, wanted: SettingsChange, options: ChangeOptions): Promise<void> {
+  if (options.machine !== undefined) throw new Error('--machine applies only to a fleet: remove it');
+  const progress = new Progress();
+  const before = readSingleNodeState(data);
+  const after = planChange(before, wanted);
+  const flags = [...Object.keys(wanted.set), ...wanted.unset];
+  const run = runningCluster(data);
+  const restarter = run && !isContainerInit(run) ? await openRestarter(data, run, before, progress) : undefined;
+  for (const flag of flags) restarter?.assertChangeable(flag);
+  if (isApplied(before, wanted)) return progress.print('These settings are already applied.');
+  // Otherwise one missing file would prevent the removal of the setting that names another.
+  if (restarter || wanted.unset.length === 0) await check(after, restarter !== undefined);
+  const names = flags.join(', ');
+  if (options.dryRun) return progress.print(`${names} would change. No changes were made (--dry-run).`);
+  const revert = save(data, before, after, wanted.unset);
+  if (!restarter) return progress.print(`Changed ${names}. This applies from the next start.`);
+  await restartOrRevert(restarter, before, after, revert);
+  progress.print(`Changed ${names}.`);
+}
+
+function isApplied({ flags, kept, pending }: SingleNodeState, { set, unset }: SettingsChange): boolean {
+  const isSet = ([flag, values]: [string, readonly string[]]): boolean =>
+    !(flag in pending) && deepEqual(kept[flag], values);
+  // A component may have a value from before the settings were recorded.
+  const isUnset = (flag: string): boolean =>
+    !(flag in { ...flags, ...kept, ...pending }) && !hasLifetime(flag, 'component');
+  return Object.entries(set).every(isSet) && unset.every(isUnset);
+}
+
+/** Finds most mistakes before the cluster stops. A fleet restricts the audit log's path, so that is not checked. */
+async function check({ flags, settings, pending }: StartRecord, isRunning: boolean): Promise<void> {
+  const all = { ...pickFlags(flags, (flag) => isRunning || isKept(flag)), ...settings, ...pending };
+  const checked = pickFlags(all, (flag) => settingCatalog().has(flag) && flag !== '--audit-log-path');
+  await checkSettings(embedFiles(checked), checked);
+}
+
+/** Returns a function that restores the files. */
+function save(data: string, before: SingleNodeState, after: StartRecord, unset: readonly string[]): () => void {
+  const machine = readPersistedMachine(data);
+  const cleared = unset.flatMap((flag) => MACHINE_FIELDS[flag] ?? []);
+  const saveMachine = (content: PersistedMachine | undefined): void => {
+    if (cleared.length > 0 && machine)
+      writeFileAtomicSync(path.join(data, machineFiles[0]), `${JSON.stringify(content)}\n`, 0o644);
+  };
+  const { typed, settings, pending } = after;
+  saveLastStart(data, { ...before.last, typed, settings, pending });
+  saveMachine({ ...machine, ...Object.fromEntries(cleared.map((field) => [field, undefined])) });
+  return () => {
+    saveLastStart(data, before.last);
+    saveMachine(machine);
+  };
+}
+
+async function restartOrRevert(
+  restarter: Restarter,
+  before: StartRecord,
+  after: StartRecord,
+  revert: () => void,
+): Promise<void> {
+  try {
+    await restarter.restart(after.typed);
+  } catch (error) {
+    revert();
+    await restarter.restart(before.typed);
+    throw new Error(`the change was undone, because the cluster failed with it: ${(error as Error).message}`);
+  }
+}

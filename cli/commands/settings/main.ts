@@ -1,0 +1,55 @@
+/** Passes `troupe settings` and `troupe restart` to the code for the kind of cluster that they find. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { ChangeOptions } from '../../../fleet/settings/change-settings.js';
+import { excludedFlags } from '../../../fleet/settings/setting-flags.js';
+import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { knownClusterId } from '../../../server/node/cluster-id.js';
+import { displayPath } from '../../../server/process/command-line.js';
+
+interface Options extends ChangeOptions {
+  readonly data?: string;
+  readonly allowUnsafe?: boolean;
+}
+
+/** Returns the data directory of a cluster of `troupe up`, or undefined for the fleet. */
+function findDataDirectory({ data, fleet }: Options): string | undefined {
+  if (data === undefined && (fleet !== FLEET_FILE || existsSync(fleet))) return undefined;
+  const directory = path.resolve(data ?? '.troupe');
+  if (knownClusterId(directory) !== undefined) return directory;
+  if (data === undefined) return undefined;
+  throw new Error(`no cluster found in ${displayPath(directory)}`);
+}
+
+export async function list(options: Options): Promise<void> {
+  const data = findDataDirectory(options);
+  if (data === undefined) return (await import('../fleet/show-settings.js')).listSettings(options);
+  return (await import('./show-single-node.js')).listSettings(data, options.output);
+}
+
+export async function get(name: string, options: Options): Promise<void> {
+  const data = findDataDirectory(options);
+  if (data === undefined) return (await import('../fleet/show-settings.js')).getSetting(name, options);
+  return (await import('./show-single-node.js')).getSetting(data, name);
+}
+
+export async function set(options: Options): Promise<void> {
+  const data = findDataDirectory(options);
+  if (data !== undefined) return (await import('./change-single-node.js')).setSettings(data, options);
+  const refused = Object.keys(options.settings ?? {}).find((flag) => flag in excludedFlags);
+  if (refused !== undefined) throw new Error(`${refused} does not apply here: ${excludedFlags[refused]}`);
+  return (await import('../../../fleet/settings/change-settings.js')).setSettings(options);
+}
+
+export async function unset(names: readonly string[], options: Options): Promise<void> {
+  const data = findDataDirectory(options);
+  if (data !== undefined) return (await import('./change-single-node.js')).unsetSettings(data, names, options);
+  return (await import('../../../fleet/settings/change-settings.js')).unsetSettings(names, options);
+}
+
+export async function restart(options: Options): Promise<void> {
+  const data = findDataDirectory(options);
+  if (data === undefined)
+    return (await import('../../../fleet/maintenance/planned-restart.js')).restartFleetMachine(options);
+  return (await import('./restart-single-node.js')).restartSingleNode(data);
+}

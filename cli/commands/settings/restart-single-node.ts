@@ -1,0 +1,91 @@
+/** `troupe restart` for a cluster of `troupe up`. Pods keep running. */
+import { once } from 'node:events';
+import { existsSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { startProgram } from '../../../runtime/programs/start-program.js';
+import type { SettingFlags } from '../../../schemas/fleet/settings.js';
+import { takeDown } from '../../../server/lifecycle/down.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
+import { type RunFile, runningCluster } from '../../../server/process/run-file.js';
+import { configuredFlags } from '../../config-file.js';
+import { hasLifetime, isKept } from '../up/flag-lifetimes.js';
+import { createUpParser, describeFlags, pickFlags, toArguments } from '../up/flag-values.js';
+import { readSingleNodeState, type SingleNodeState } from './single-node-state.js';
+import { findUnit, restartUnit } from './systemd-unit.js';
+
+export interface Restarter {
+  /** Throws a one-line Error if the flag comes from a place that would override a change. */
+  assertChangeable(flag: string): void;
+  /** Resolves when the cluster is ready again. `typed` are the flags of its command line. */
+  restart(typed: SettingFlags): Promise<void>;
+}
+
+/** Stopping such a process would stop its container, and this command with it. */
+export const isContainerInit = ({ pid }: RunFile): boolean => pid === 1;
+
+export async function restartSingleNode(data: string): Promise<void> {
+  const run = runningCluster(data);
+  if (!run)
+    throw new Error(
+      `the cluster in ${displayPath(data)} is not running: start it with \`${commandLine('up', ['--detach', ...dataFlag(data)])}\``,
+    );
+  if (isContainerInit(run)) throw new Error('Troupe is the main process of its container: restart the container');
+  const state = readSingleNodeState(data);
+  await (await openRestarter(data, run, state, new Progress())).restart(state.typed);
+}
+
+/** Throws a one-line Error if the cluster could not be started again, for example because its file is invalid. */
+export async function openRestarter(
+  data: string,
+  run: RunFile,
+  state: SingleNodeState,
+  progress: Progress,
+): Promise<Restarter> {
+  const [config] = state.typed['--config'] ?? [];
+  const configured = config === undefined ? [] : configuredFlags(createUpParser(), config);
+  const unit = await findUnit(run.pid);
+  if (!unit) assertOwnProcess(data);
+  // The paths in a configuration file start at the working directory.
+  const cwd = config === undefined ? process.cwd() : state.last.cwd;
+  if (!existsSync(cwd)) throw new Error(`${cwd}, where the cluster was started, no longer exists: create it again`);
+  return {
+    assertChangeable(flag) {
+      const restart = commandLine('restart', dataFlag(data));
+      if (configured.includes(flag)) throw new Error(`${config} sets ${flag}: edit that file, and run \`${restart}\``);
+      if (unit && flag in state.typed)
+        throw new Error(`the systemd unit ${unit.name} passes ${flag}: remove it there first, and run \`${restart}\``);
+    },
+    restart: (typed) => (unit ? restartUnit(unit, data, progress) : restartDetached(data, typed, cwd, progress)),
+  };
+}
+
+function assertOwnProcess(data: string): void {
+  const owner = statSync(path.join(data, 'run.json')).uid;
+  if (owner !== process.geteuid?.())
+    throw new Error(`the cluster in ${displayPath(data)} runs as user ${owner}: run this command as that user`);
+}
+
+/** The flags that a start without flags would lose. Beside a file, a kept flag must override its key again. */
+function flagsToRepeat(typed: SettingFlags): SettingFlags {
+  const isRepeated = (flag: string): boolean =>
+    hasLifetime(flag, 'revocable') || flag === '--config' || flag === '--yes' || ('--config' in typed && isKept(flag));
+  return pickFlags(typed, isRepeated);
+}
+
+async function restartDetached(
+  data: string,
+  typed: SettingFlags,
+  cwd: string,
+  progress: Progress,
+): Promise<void> {
+  const flags = flagsToRepeat(typed);
+  await takeDown({ data, purge: false, keepPods: true, yes: false }, progress);
+  if (Object.keys(flags).length > 0) progress.print(`Starting again with ${describeFlags(flags)}`);
+  const args = [...process.execArgv, process.argv[1]!, 'up', '--detach', '--data', data, ...toArguments(flags)];
+  // Printed paths must work in the user's directory.
+  const env = { INIT_CWD: process.cwd(), ...process.env };
+  const child = startProgram(process.execPath, args, { cwd, env, stdio: ['inherit', 'inherit', 'inherit'] });
+  const [code] = await once(child, 'exit');
+  if (code !== 0) throw new Error('the cluster did not start, for the reason above');
+}

@@ -1,0 +1,46 @@
+/** Reads the settings of a cluster of `troupe up` from its data directory. */
+import { flagAliases } from '../../../fleet/settings/setting-flags.js';
+import type { SettingFlags } from '../../../schemas/fleet/settings.js';
+import { nearestWord } from '../../../schemas/nearest-word.js';
+import { assertWritable } from '../../../server/node/data-directory.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { type LastStart, readLastStart } from '../../../server/process/last-start.js';
+import { FLAGS_BY_LIFETIME, hasLifetime } from '../up/flag-lifetimes.js';
+import { pickFlags } from '../up/flag-values.js';
+import { type StartRecord, toStartRecord } from '../up/kept-settings.js';
+import { readMachineSettings } from '../up/machine-settings.js';
+
+export interface SingleNodeState extends StartRecord {
+  readonly last: LastStart;
+  /** All settings that a start without flags would keep, except the pending ones. */
+  readonly kept: SettingFlags;
+}
+
+/** Throws a one-line Error if the flags of the last start are unknown. */
+export function readSingleNodeState(data: string): SingleNodeState {
+  assertWritable(data);
+  const last = readLastStart(data);
+  if (!last)
+    throw new Error(
+      `an older version started the cluster in ${displayPath(data)}, and recorded no settings: stop it, and run \`${commandLine('up', dataFlag(data))}\` once with your flags`,
+    );
+  const record = toStartRecord(last);
+  return { ...record, last, kept: { ...record.settings, ...readMachineSettings(data) } };
+}
+
+/** The flags of the last start that were not kept. */
+export const unkeptFlags = ({ flags, kept }: SingleNodeState): SettingFlags =>
+  pickFlags(flags, (flag) => hasLifetime(flag, 'kept', 'revocable', 'recovery') && !(flag in kept));
+
+/** Resolves a name such as `dns`, `--dns` or an alias to its flag. Throws one line if `troupe up` has no such setting. */
+export function resolveFlagName(name: string): string {
+  const typed = `--${name.replace(/^--/, '')}`;
+  const flag = flagAliases[typed] ?? typed;
+  const known: readonly string[] = Object.values(FLAGS_BY_LIFETIME)
+    .flat()
+    .filter((candidate) => !hasLifetime(candidate, 'command', 'alias'));
+  if (known.includes(flag)) return flag;
+  const nearest = nearestWord(flag, known);
+  const advice = nearest ? `did you mean ${nearest}?` : `\`${commandLine('up', ['--help'])}\` lists the flags`;
+  throw new Error(`${typed} is not a setting of a single-node cluster; ${advice}`);
+}

@@ -1,0 +1,87 @@
+/** Adds the cluster's settings to the flags of one start of `troupe up`, and records them for the next. */
+import type { SettingFlags } from '../../../schemas/fleet/settings.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { readLastStart, saveLastStart } from '../../../server/process/last-start.js';
+import { hasLifetime } from './flag-lifetimes.js';
+import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from './flag-values.js';
+import { NO_START, planStart, type StartPlan, type StartRecord, toStartRecord } from './kept-settings.js';
+import { readMachineSettings } from './machine-settings.js';
+import type { UpOptions } from './up.js';
+
+export class StartSettings {
+  readonly #last: StartRecord;
+  /** What the cluster had before this start. */
+  readonly #before: SettingFlags;
+  readonly #given: SettingFlags;
+  readonly #typed: SettingFlags;
+  readonly #plan: StartPlan;
+
+  /** Throws a one-line Error if the record of the last start is damaged. */
+  static async load(options: UpOptions, dataDirectory: string): Promise<StartSettings> {
+    const configured =
+      options.config === undefined
+        ? []
+        : (await import('../../config-file.js')).configuredFlags(createUpParser(), options.config);
+    return new StartSettings(options, dataDirectory, configured);
+  }
+
+  private constructor(
+    private readonly givenOptions: UpOptions,
+    private readonly dataDirectory: string,
+    configured: readonly string[],
+  ) {
+    const last = readLastStart(dataDirectory);
+    this.#last = last ? toStartRecord(last) : NO_START;
+    this.#before = { ...this.#last.settings, ...readMachineSettings(dataDirectory), ...this.#last.pending };
+    this.#given = parseFlagValues(givenOptions.args, process.cwd());
+    this.#typed = parseFlagValues(givenOptions.typedArgs, process.cwd());
+    this.#plan = planStart(this.#last, { given: this.#given, typed: this.#typed, configured });
+  }
+
+  /** The options as if the kept flags had been given too. */
+  get options(): UpOptions {
+    const up = createUpParser();
+    up.parseOptions(toArguments(this.#plan.added));
+    const added = Object.entries(up.opts()).filter(([name]) => up.getOptionValueSource(name) === 'cli');
+    return { ...this.givenOptions, ...Object.fromEntries(added) };
+  }
+
+  /** The flags in effect, once the machine is persisted. */
+  get flags(): SettingFlags {
+    return { ...readMachineSettings(this.dataDirectory), ...this.#plan.added, ...this.#given };
+  }
+
+  /** Call this once the cluster is running, so that a failed start changes no setting. */
+  save(): void {
+    const { added, settings } = this.#plan;
+    const args = [...this.givenOptions.args, ...toArguments(added)];
+    saveLastStart(this.dataDirectory, { cwd: process.cwd(), args, typed: this.#typed, settings });
+  }
+
+  /** Names the settings that were kept, and the flags of the last start that no longer apply. */
+  describe(): string[] {
+    const { flags } = this;
+    const kept = pickFlags(this.#before, (flag) => !(flag in this.#given) && deepEqual(this.#before[flag], flags[flag]));
+    const isDropped = (flag: string): boolean => hasLifetime(flag, 'revocable') || flag === '--config';
+    const dropped = pickFlags(this.#last.flags, (flag) => isDropped(flag) && !(flag in flags));
+    return [
+      ['Kept settings', describeFlags(kept)],
+      ['No longer in effect, because only the last start had them', describeFlags(dropped)],
+    ].flatMap(([title, text]) => (text ? `${title}: ${text}` : []));
+  }
+
+  /** If the error of a failed start mentions a flag or value that the user did not give, adds where it came from. */
+  explain(error: Error): Error {
+    const words = new Set(error.message.split(/[\s,;"']/).map((word) => word.replace(/[.:]$/, '')));
+    const [cause] = Object.entries(this.#before).find(
+      ([flag, values]) =>
+        !(flag in this.#given) &&
+        (flag in this.#plan.added || flag === '--api') &&
+        [flag, ...values.filter((value) => /[/:]/.test(value))].some((word) => words.has(word)),
+    ) ?? [undefined];
+    if (cause === undefined) return error;
+    const unset = commandLine('settings', ['unset', cause.slice(2), ...dataFlag(this.dataDirectory)]);
+    return new Error(`${error.message} (${cause} is a kept setting, which \`${unset}\` removes)`, { cause: error });
+  }
+}

@@ -1,0 +1,58 @@
+/** Restarts this machine's processes after handing over its leader roles. Pods keep running. */
+import { ForegroundClock } from '../../runtime/process/clock.js';
+import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { Progress } from '../../server/process/progress.js';
+import { queryNode } from '../health/query-member-health.js';
+import { restartMachine, waitUntilReady } from '../install/machine-lifecycle.js';
+import { withCluster } from '../state/cluster-access.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { handOver, setLeaving, waitForReplication, waitUntilInService } from './handover.js';
+import type { GuardOptions } from './loss-guard.js';
+
+/** `troupe restart`. */
+export async function restartFleetMachine(options: GuardOptions): Promise<void> {
+  const [directory, progress] = [new FleetDirectory(options.fleet), new Progress()];
+  const restart = await prepareRestart(directory, options, progress);
+  await restart();
+  progress.print(`Restarted Troupe on ${directory.read().machine}.`);
+}
+
+/**
+ * Throws if the cluster cannot do without this machine. The returned function restarts it, and may be called again after
+ * a failure. Its argument runs while the processes are stopped.
+ */
+export async function prepareRestart(
+  directory: FleetDirectory,
+  options: GuardOptions,
+  progress: Progress,
+): Promise<(meanwhile?: () => void) => Promise<void>> {
+  const fleet = directory.read();
+  const isVoter = localControlPlaneNode(fleet) !== undefined && hasFailoverManagers(fleet);
+  const hadCopy = isVoter && (await hasWorkingRedis(fleet, directory));
+  if (isVoter) await handOver(fleet.machine, options);
+  return async (meanwhile) => {
+    await restartMachine(directory, progress, meanwhile);
+    if (!isVoter) return;
+    await progress
+      .step('Catching up with the store', () => waitForReplication(fleet.machine, directory))
+      .catch((error: Error) => {
+        // A Redis that was broken before says nothing about this restart.
+        if (hadCopy) throw error;
+        progress.print(`Warning: ${error.message}. Repair ${fleet.machine} before you continue with another machine.`);
+      });
+    await returnToService(fleet, directory, options);
+  };
+}
+
+async function hasWorkingRedis(fleet: Fleet, directory: FleetDirectory): Promise<boolean> {
+  const own = await queryNode(localControlPlaneNode(fleet)!, fleet, directory, new ForegroundClock());
+  const { isWorking = false, isCatchingUp = false } = own?.parts['redis'] ?? {};
+  return isWorking || isCatchingUp;
+}
+
+/** Waits until this node serves the API again, so that the next one can be restarted. */
+async function returnToService(fleet: Fleet, directory: FleetDirectory, options: GuardOptions): Promise<void> {
+  await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
+  await waitUntilInService(fleet.machine, directory);
+  await waitUntilReady(fleet.data, ['gateway']);
+}

@@ -1,0 +1,129 @@
+/** What a cluster of `troupe up` keeps across a start, `troupe restart` and `troupe settings`. */
+import { once } from 'node:events';
+import { rmSync, writeFileSync } from 'node:fs';
+import http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { hasLifetime, isKept } from '../../../cli/commands/up/flag-lifetimes.js';
+import { createUpParser } from '../../../cli/commands/up/flag-values.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { whyNoCluster } from '../../harness/cluster/cluster-processes.js';
+import { freePort, NatsServer } from '../../harness/cluster/nats-server.js';
+import { rawApi } from '../../harness/cluster/raw-api.js';
+import { RedisServer } from '../../harness/cluster/redis-server.js';
+import { newDataDirectory, runTroupe } from '../../harness/cluster/troupe-process.js';
+import { skipIf } from '../../harness/skip-if.js';
+import { embeddedSamples, SAMPLE_TOKEN, type SamplePlaces, type Samples, sharedStoreSamples } from './up-flag-samples.js';
+
+/** A data directory, and the commands that act on it. */
+class Place {
+  readonly data = newDataDirectory();
+
+  constructor(t: ExecutionContext) {
+    t.teardown(async () => {
+      await this.run('down');
+      rmSync(this.data, { recursive: true, force: true });
+    });
+  }
+
+  async run(...args: readonly string[]): Promise<string> {
+    const { stdout, stderr } = await runTroupe([...args, '--data', this.data]);
+    return stdout + stderr;
+  }
+
+  get flags(): Samples {
+    return runningCluster(this.data)!.flags!;
+  }
+
+  async acceptsToken(): Promise<boolean> {
+    const options = { anonymous: true, headers: { authorization: `Bearer ${SAMPLE_TOKEN}` } };
+    return (await rawApi(path.join(this.data, 'admin.kubeconfig'))('GET', '/api', undefined, options)).status === 200;
+  }
+
+  /** Whether a plugin of `--enable-admission-plugins` acts. */
+  async alwaysPulls(): Promise<boolean> {
+    const pod = { metadata: { name: 'a', namespace: 'default' }, spec: { containers: [{ name: 'a', image: 'a:1' }] } };
+    const api = rawApi(path.join(this.data, 'admin.kubeconfig'));
+    const { body } = await api('POST', '/api/v1/namespaces/default/pods?dryRun=All', JSON.stringify(pod));
+    return body.spec.containers[0].imagePullPolicy === 'Always';
+  }
+}
+
+async function samplePlaces(t: ExecutionContext, { data }: Place, bus = '', store = ''): Promise<SamplePlaces> {
+  const sink = http.createServer((_, response) => response.end('{}')).listen(0, '127.0.0.1');
+  t.teardown(() => sink.close().closeAllConnections());
+  await once(sink, 'listening');
+  const ports = [await freePort(), await freePort(), await freePort()];
+  return { directory: data, sink: `127.0.0.1:${(sink.address() as AddressInfo).port}`, bus, store, ports };
+}
+
+/** Starts with the samples, and again without any flag. */
+async function assertLifetimes(t: ExecutionContext, place: Place, samples: Samples): Promise<void> {
+  const args = Object.entries(samples).map(([flag, value]) => (value === 'true' ? flag : `${flag}=${value}`));
+  await place.run('up', '--detach', ...args);
+  t.like(place.flags, samples);
+  await place.run('down', '--keep-pods');
+  const output = await place.run('up', '--detach');
+  const [kept, dropped] = [/^Kept settings:.*/m, /^No longer in effect.*/m].map((line) =>
+    line.exec(output)![0].split(' '),
+  );
+  for (const [flag, value] of Object.entries(samples)) {
+    t.is(place.flags[flag], isKept(flag) ? value : undefined, flag);
+    t.is(kept!.includes(flag), isKept(flag), flag);
+    t.is(dropped!.includes(flag), hasLifetime(flag, 'revocable'), flag);
+  }
+}
+
+test.serial('every setting of `up` has a sample', async (t) => {
+  const places = await samplePlaces(t, new Place(t));
+  // It needs a Docker Engine. The platform checks restart such a node without the flag.
+  const sampled = { ...embeddedSamples(places), ...sharedStoreSamples(places), '--node-container': 'on' };
+  const flags = createUpParser().options.map(({ long }) => long!);
+  t.deepEqual(
+    flags.filter((flag) => !(flag in sampled) && !hasLifetime(flag, 'command', 'alias')),
+    [],
+  );
+});
+
+test.serial('a start without flags keeps each flag, unless it is listed as applying to one start', async (t) => {
+  const place = new Place(t);
+  const samples = embeddedSamples(await samplePlaces(t, place));
+  await assertLifetimes(t, place, samples);
+  t.is(runningCluster(place.data)!.url, `https://${samples['--api']}`);
+  t.true(await place.alwaysPulls());
+  t.false(await place.acceptsToken());
+});
+
+skipIf(whyNoCluster(), test.serial)('the same holds on NATS and Redis', async (t) => {
+  const [nats, redis] = await Promise.all([NatsServer.start(), RedisServer.start()]);
+  t.teardown(() => Promise.all([nats.remove(), redis.end()]).then(() => {}));
+  const place = new Place(t);
+  await assertLifetimes(t, place, sharedStoreSamples(await samplePlaces(t, place, nats.url, redis.url)));
+});
+
+test.serial('restart repeats the file and the access flags, and settings changes a running cluster', async (t) => {
+  const place = new Place(t);
+  const places = await samplePlaces(t, place);
+  const config = path.join(place.data, 'troupe.yaml');
+  writeFileSync(config, 'rebalance: true\ndns: external\n');
+  const tokens = `--token-auth-file=${embeddedSamples(places)['--token-auth-file']}`;
+  await place.run('up', '--detach', '--runtime=simulated', `--api=127.0.0.1:${places.ports[0]}`, '--config', config, tokens);
+  writeFileSync(config, 'rebalance: true\n');
+  const { pid } = runningCluster(place.data)!;
+  await place.run('restart');
+  t.not(runningCluster(place.data)!.pid, pid);
+  t.like(place.flags, { '--rebalance': 'true', '--dns': undefined });
+  t.true(await place.acceptsToken());
+  await t.throwsAsync(place.run('settings', 'unset', 'rebalance'), { message: /troupe\.yaml sets --rebalance: edit/ });
+  await t.throwsAsync(place.run('settings', 'set', '--eviction-hard=x<1'), { message: /unsupported eviction signal/ });
+
+  await place.run('settings', 'set', '--enable-admission-plugins', 'AlwaysPullImages');
+  t.true(await place.alwaysPulls());
+  t.regex(await place.run('settings'), /^--enable-admission-plugins +AlwaysPullImages +kept$[^]*^--rebalance +true +this/m);
+  await t.throwsAsync(place.run('settings', 'set', '--api', places.sink), { message: /the change was undone/ });
+  t.is(place.flags['--api'], `127.0.0.1:${places.ports[0]}`);
+
+  await place.run('settings', 'unset', 'token-auth-file', 'enable-admission-plugins');
+  t.deepEqual([await place.acceptsToken(), await place.alwaysPulls()], [false, false]);
+});
