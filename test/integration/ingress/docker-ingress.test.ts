@@ -64,8 +64,8 @@ check(
     const troupe = await startTroupe(t, { runtime: 'docker', flags, as: { env } });
     const k = troupe.kubectl;
     /** Returns the status and the body, or the error code. */
-    const ask = (host: string, isTls = false): Promise<string> =>
-      requestProxy(ports, { host, isTls }).then(
+    const ask = (host: string, isTls = false, address = '127.0.0.1'): Promise<string> =>
+      requestProxy({ ...ports, address }, { host, isTls }).then(
         ({ status, body }) => `${status} ${body.trim()}`,
         ({ code }: NodeJS.ErrnoException) => code ?? '',
       );
@@ -140,7 +140,16 @@ check(
 
     await troupe.stop();
     t.regex(await ask('web.example'), /^200 /, 'the pods and their ingress proxy keep running');
+
+    const address = '127.0.0.2';
+    await runTroupe(['settings', 'set', '--edge-address', address, '--data', troupe.dataDirectory]);
+    const again = await startTroupe(t, { data: troupe.dataDirectory, asBefore: true, api: '', as: { env } });
+    await until(
+      () => ask('web.example', false, address),
+      (answer) => answer.startsWith('200 web-'),
+    );
+    t.is(again.url, troupe.url, "a start without flags keeps the proxy's own address, and the API stays where it was");
     await runTroupe(['down', '--data', troupe.dataDirectory]);
-    t.is(await ask('web.example'), 'ECONNREFUSED');
+    t.deepEqual([await ask('web.example'), await ask('web.example', false, address)], ['ECONNREFUSED', 'ECONNREFUSED']);
   },
 );
