@@ -92,8 +92,16 @@ function addPermissions(program: Command): void {
     .option('--cluster <name>', 'Cluster name', 'troupe')
     .option('--hosts <list>', 'Comma-separated host names, or a count: 3 means host-1 to host-3', addNames)
     .option('--gateways <list>', 'Comma-separated gateway names, or a count', addNames)
-    .option('--nodes <list>', 'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes', addNames)
-    .option('--site-nodes <list>', 'Comma-separated names of nodes in sites, which may not read the cluster-wide feeds', addNames)
+    .option(
+      '--nodes <list>',
+      'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes',
+      addNames,
+    )
+    .option(
+      '--site-nodes <list>',
+      'Comma-separated names of nodes in sites, which may not read the cluster-wide feeds',
+      addNames,
+    )
     .option(
       '--operators <list>',
       'Comma-separated names of operators, who may inspect hosts (the first run creates admin)',

@@ -89,7 +89,9 @@ function parsePorts(text: string): string {
 
 function parseRanges(text: string, before?: string): string {
   if (text === 'none') return text;
-  const words = addToList(text, before === 'none' ? undefined : before).split(',').map((word) => word.trim());
+  const words = addToList(text, before === 'none' ? undefined : before)
+    .split(',')
+    .map((word) => word.trim());
   if (words.length > RANGES_MAX) throw new InvalidArgumentError(`Give at most ${RANGES_MAX} CIDRs.`);
   const ranges = words.map((word) => {
     const range = parseIpRange(word.includes('/') ? word : `${word}/${word.includes(':') ? 128 : 32}`);

@@ -211,7 +211,11 @@ export function defineGateway(program: Command): Command {
     .description('Run a stateless Kubernetes API server')
     .option('--data-dir, --data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
     .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)
-    .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`, addToList)
+    .option(
+      '--service-cidr <ranges>',
+      `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`,
+      addToList,
+    )
     .option(
       '--apiserver-cert-extra-sans <list>',
       "Additional names and addresses for the serving certificate, such as a load balancer's",
@@ -279,7 +283,9 @@ export function defineNode(program: Command): Command {
 
 function parseListenAddress(text: string): string {
   if (isIP(text) === 0 || text.includes('%'))
-    throw new InvalidArgumentError('Must be an IP address without a port, such as 0.0.0.0; --edge-ports sets the ports.');
+    throw new InvalidArgumentError(
+      'Must be an IP address without a port, such as 0.0.0.0; --edge-ports sets the ports.',
+    );
   return text;
 }
 

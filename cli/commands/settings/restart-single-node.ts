@@ -73,12 +73,7 @@ function flagsToRepeat(typed: SettingFlags): SettingFlags {
   return pickFlags(typed, isRepeated);
 }
 
-async function restartDetached(
-  data: string,
-  typed: SettingFlags,
-  cwd: string,
-  progress: Progress,
-): Promise<void> {
+async function restartDetached(data: string, typed: SettingFlags, cwd: string, progress: Progress): Promise<void> {
   const flags = flagsToRepeat(typed);
   await takeDown({ data, purge: false, keepPods: true, yes: false }, progress);
   if (Object.keys(flags).length > 0) progress.print(`Starting again with ${describeFlags(flags)}`);

@@ -39,6 +39,8 @@ export function restartUnit(unit: Unit, data: string, progress: Progress): Promi
     const isReady = (): boolean => runningCluster(data)?.pid === pid;
     await pollUntil(new ForegroundClock(), READY, () => isReady() || !existsSync(`/proc/${pid}`));
     if (!isReady())
-      throw new Error(`${unit.name} did not become ready: see \`${['journalctl', ...unit.scope, '-u', unit.name].join(' ')}\``);
+      throw new Error(
+        `${unit.name} did not become ready: see \`${['journalctl', ...unit.scope, '-u', unit.name].join(' ')}\``,
+      );
   });
 }

@@ -12,7 +12,7 @@ import { printNextSteps } from './next-steps.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { isOwnBuild, type RunFile, runningCluster } from '../../../server/process/run-file.js';
 import { ignoredFlags } from './start-flags.js';
-import type { UpOptions } from './up.js';
+import type { UpRequest } from './up.js';
 import { stdout } from '../../../server/process/terminal.js';
 
 const pollIntervalMs = 500;
@@ -20,7 +20,7 @@ const pollIntervalMs = 500;
 export async function attach(
   run: RunFile,
   dataDirectory: string,
-  options: UpOptions,
+  options: UpRequest,
   progress: Progress,
 ): Promise<void> {
   const attached = options.detach || process.connected ? '.' : '; following its log. Ctrl-C leaves it running.';

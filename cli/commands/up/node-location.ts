@@ -80,7 +80,9 @@ export async function locateNode(
   if ((persisted ?? requested ?? (isNeeded ? 'on' : 'off')) === 'off') return machine;
   if (unsupported !== undefined) throw new Error(`${unsupported} does not work with a node in a container: remove it`);
   if (options.edgeAddress !== undefined)
-    throw new Error('--edge-address does not work with a node in a container, which only this machine reaches: remove it');
+    throw new Error(
+      '--edge-address does not work with a node in a container, which only this machine reaches: remove it',
+    );
   if (isNeeded && !persisted && !requested)
     progress.print(
       `The Docker Engine at ${dockerHostOf(machine.docker)} runs on another machine, so the node runs there, in a privileged container.`,

@@ -7,7 +7,7 @@ import { hasLifetime } from './flag-lifetimes.js';
 import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from './flag-values.js';
 import { NO_START, planStart, type StartPlan, type StartRecord, toStartRecord } from './kept-settings.js';
 import { readMachineSettings } from './machine-settings.js';
-import type { UpOptions } from './up.js';
+import type { UpOptions, UpRequest } from './up.js';
 
 export class StartSettings {
   readonly #last: StartRecord;
@@ -18,7 +18,7 @@ export class StartSettings {
   readonly #plan: StartPlan;
 
   /** Throws a one-line Error if the record of the last start is damaged. */
-  static async load(options: UpOptions, dataDirectory: string): Promise<StartSettings> {
+  static async load(options: UpRequest, dataDirectory: string): Promise<StartSettings> {
     const configured =
       options.config === undefined
         ? []
@@ -27,7 +27,7 @@ export class StartSettings {
   }
 
   private constructor(
-    private readonly givenOptions: UpOptions,
+    private readonly givenOptions: UpRequest,
     private readonly dataDirectory: string,
     configured: readonly string[],
   ) {
@@ -62,7 +62,10 @@ export class StartSettings {
   /** Names the settings that were kept, and the flags of the last start that no longer apply. */
   describe(): string[] {
     const { flags } = this;
-    const kept = pickFlags(this.#before, (flag) => !(flag in this.#given) && deepEqual(this.#before[flag], flags[flag]));
+    const kept = pickFlags(
+      this.#before,
+      (flag) => !(flag in this.#given) && deepEqual(this.#before[flag], flags[flag]),
+    );
     const isDropped = (flag: string): boolean => hasLifetime(flag, 'revocable') || flag === '--config';
     const dropped = pickFlags(this.#last.flags, (flag) => isDropped(flag) && !(flag in flags));
     return [

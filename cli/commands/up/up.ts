@@ -50,10 +50,6 @@ export interface UpOptions
     FeatureFlags,
     ContainmentFlags,
     TracingFlags {
-  /** The command line, including the flags of `--config`. */
-  readonly args: readonly string[];
-  /** The command line without them. */
-  readonly typedArgs: readonly string[];
   readonly config?: string;
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
@@ -77,6 +73,13 @@ export interface UpOptions
   readonly detach?: boolean;
 }
 
+export interface UpRequest extends UpOptions {
+  /** The command line, including the flags of `--config`. */
+  readonly args: readonly string[];
+  /** The command line without them. */
+  readonly typedArgs: readonly string[];
+}
+
 interface Cluster {
   readonly url: string;
   readonly port: number;
@@ -90,7 +93,7 @@ interface Cluster {
 /** The default of `--cluster`. */
 const unnamedCluster = 'troupe';
 
-export async function up(options: UpOptions): Promise<void> {
+export async function up(options: UpRequest): Promise<void> {
   if (options.demo && options.controllers === false)
     throw new Error('--demo needs the controllers: remove --no-controllers');
   checkFeatureFlags(options, features);

@@ -85,7 +85,7 @@ test.serial('a detached demo on a running cluster serves its page until the clus
   t.true(await untilClosed(url!));
 });
 
-test.serial("the demo leaves port 8080 to applications, and its own port closes with its Deployment", async (t) => {
+test.serial('the demo leaves port 8080 to applications, and its own port closes with its Deployment', async (t) => {
   await duringDemo(t, 'simulated', async (url, _, data) => {
     t.not(new URL(url).port, '8080');
     await runTroupe(['k', 'delete', 'deployment', 'hello', '--data', data]);

@@ -14,7 +14,13 @@ import { rawApi } from '../../harness/cluster/raw-api.js';
 import { RedisServer } from '../../harness/cluster/redis-server.js';
 import { newDataDirectory, runTroupe } from '../../harness/cluster/troupe-process.js';
 import { skipIf } from '../../harness/skip-if.js';
-import { embeddedSamples, SAMPLE_TOKEN, type SamplePlaces, type Samples, sharedStoreSamples } from './up-flag-samples.js';
+import {
+  embeddedSamples,
+  SAMPLE_TOKEN,
+  type SamplePlaces,
+  type Samples,
+  sharedStoreSamples,
+} from './up-flag-samples.js';
 
 /** A data directory, and the commands that act on it. */
 class Place {
@@ -108,7 +114,15 @@ test.serial('restart repeats the file and the access flags, and settings changes
   const config = path.join(place.data, 'troupe.yaml');
   writeFileSync(config, 'rebalance: true\ndns: external\n');
   const tokens = `--token-auth-file=${embeddedSamples(places)['--token-auth-file']}`;
-  await place.run('up', '--detach', '--runtime=simulated', `--api=127.0.0.1:${places.ports[0]}`, '--config', config, tokens);
+  await place.run(
+    'up',
+    '--detach',
+    '--runtime=simulated',
+    `--api=127.0.0.1:${places.ports[0]}`,
+    '--config',
+    config,
+    tokens,
+  );
   writeFileSync(config, 'rebalance: true\n');
   const { pid } = runningCluster(place.data)!;
   await place.run('restart');
@@ -120,7 +134,10 @@ test.serial('restart repeats the file and the access flags, and settings changes
 
   await place.run('settings', 'set', '--enable-admission-plugins', 'AlwaysPullImages');
   t.true(await place.alwaysPulls());
-  t.regex(await place.run('settings'), /^--enable-admission-plugins +AlwaysPullImages +kept$[^]*^--rebalance +true +this/m);
+  t.regex(
+    await place.run('settings'),
+    /^--enable-admission-plugins +AlwaysPullImages +kept$[^]*^--rebalance +true +this/m,
+  );
   await t.throwsAsync(place.run('settings', 'set', '--api', places.sink), { message: /the change was undone/ });
   t.is(place.flags['--api'], `127.0.0.1:${places.ports[0]}`);
 

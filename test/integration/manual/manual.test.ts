@@ -104,41 +104,48 @@ function readmeScript(): string {
   const blocks = readFileSync(path.join(root, 'README.md'), 'utf8').split('```');
   const [start = ''] = blocks[1]!.trim().split(/ +#/);
   const commands = blocks[3]!.split('\n').filter((line) => !line.includes('--purge'));
-  return [`${start} > first.log 2>&1 &`, "until grep 'Try next' first.log; do kill -0 $!; sleep 1; done", ...commands].join('\n');
+  return [
+    `${start} > first.log 2>&1 &`,
+    "until grep 'Try next' first.log; do kill -0 $!; sleep 1; done",
+    ...commands,
+  ].join('\n');
 }
 
-unless(whyNoKubectl, onIsolatedMachine)('the README, the quick start and the Compose guide run in sequence on one cluster', async (t, machine) => {
-  // Tests reach no registry, so Debian's busybox takes the place of the official image.
-  const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
-  await docker.getImage(TEST_IMAGE).tag({ repo: 'busybox', tag: '1.37' });
-  const script = [
-    readmeScript(),
-    ...['1. Start the cluster', '2. Use it', '3. Crash it', '4. Simulate a large cluster'].map(quickStart),
-    `troupe settings set ${noUpstream.join(' ')}`,
-    // The crash has ended the demo's page.
-    'troupe up --detach --demo',
-    scriptOf('guides/compose.md', 'Deploy a stack'),
-    'echo "ENV RELEASE=2" >> Dockerfile',
-    'troupe stack deploy shop',
-    'echo kept | troupe stack exec shop file_store tee /data/note.txt',
-    'troupe stack rm shop',
-    'troupe stack deploy --no-build shop',
-    `troupe stack exec shop web sh -c 'echo "$RELEASE $(wget -qO- file_store:9000/note.txt)"'`,
-    `troupe stack exec shop web sh -c 'exit 3' || echo "code $?"`,
-    scriptOf('guides/compose.md', 'Remove a stack'),
-    quickStart('5. Clean up'),
-    'test ! -e .troupe',
-  ];
-  const output = await run(t, script.join('\n'), machine);
-  t.regex(output, /^hello +\d\/5 /m);
-  t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
-  t.regex(output, /^web +created +healthy +\S+:8080->8000\/tcp$/m);
-  t.regex(output, /^Hello$/m);
-  t.regex(output, /^file_store +unchanged +healthy\nweb +updated /m);
-  t.regex(output, /^2 kept$/m);
-  t.regex(output, /^code 3$/m);
-  t.regex(output, /^Deleted volumes: shop-data-/m);
-});
+unless(whyNoKubectl, onIsolatedMachine)(
+  'the README, the quick start and the Compose guide run in sequence on one cluster',
+  async (t, machine) => {
+    // Tests reach no registry, so Debian's busybox takes the place of the official image.
+    const docker = new Docker({ socketPath: new URL(machine.owner.env!['DOCKER_HOST']!).pathname });
+    await docker.getImage(TEST_IMAGE).tag({ repo: 'busybox', tag: '1.37' });
+    const script = [
+      readmeScript(),
+      ...['1. Start the cluster', '2. Use it', '3. Crash it', '4. Simulate a large cluster'].map(quickStart),
+      `troupe settings set ${noUpstream.join(' ')}`,
+      // The crash has ended the demo's page.
+      'troupe up --detach --demo',
+      scriptOf('guides/compose.md', 'Deploy a stack'),
+      'echo "ENV RELEASE=2" >> Dockerfile',
+      'troupe stack deploy shop',
+      'echo kept | troupe stack exec shop file_store tee /data/note.txt',
+      'troupe stack rm shop',
+      'troupe stack deploy --no-build shop',
+      `troupe stack exec shop web sh -c 'echo "$RELEASE $(wget -qO- file_store:9000/note.txt)"'`,
+      `troupe stack exec shop web sh -c 'exit 3' || echo "code $?"`,
+      scriptOf('guides/compose.md', 'Remove a stack'),
+      quickStart('5. Clean up'),
+      'test ! -e .troupe',
+    ];
+    const output = await run(t, script.join('\n'), machine);
+    t.regex(output, /^hello +\d\/5 /m);
+    t.is(output.match(/deployment "hello" successfully rolled out/g)?.length, 2);
+    t.regex(output, /^web +created +healthy +\S+:8080->8000\/tcp$/m);
+    t.regex(output, /^Hello$/m);
+    t.regex(output, /^file_store +unchanged +healthy\nweb +updated /m);
+    t.regex(output, /^2 kept$/m);
+    t.regex(output, /^code 3$/m);
+    t.regex(output, /^Deleted volumes: shop-data-/m);
+  },
+);
 
 unless(whyNoKubectl, onIsolatedMachine)(
   'one node is installed, shared, restored and uninstalled',
