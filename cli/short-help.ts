@@ -22,11 +22,11 @@ const OF_COMPOSE_FILES = 'file project-name env-file profile namespace';
 
 /** The flags of each command that has more than a dozen. Those that select the cluster are always shown. */
 const USUAL_FLAGS: Readonly<Record<string, string>> = {
-  up: 'config data api runtime nodes demo detach kubeconfig-merge yes edge-listen edge-ports load-balancer-pool',
+  up: 'config data api runtime nodes demo detach kubeconfig-merge yes edge-address edge-ports load-balancer-pool',
   init: 'config cluster name address data runtime from dry-run kubeconfig-merge node-external-ip api-address',
   join: 'config name address data runtime dry-run node-labels node-taints node-external-ip',
   'settings set':
-    'machine dry-run edge-ports load-balancer-pool dns-upstream node-labels fast-replacement log-retention',
+    'data machine dry-run api edge-address edge-ports load-balancer-pool dns-upstream node-labels fast-replacement log-retention',
   restore: 'data recovery-file at snapshot namespace as address dry-run yes',
   backup: '',
   'backup enable': 'data recovery-file env-file ssh-key ssh-known-hosts schedule time-zone keep dry-run yes',
