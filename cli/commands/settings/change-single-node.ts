@@ -21,7 +21,7 @@ import { readSingleNodeState, resolveFlagName, type SingleNodeState } from './si
 
 export function setSettings(data: string, options: ChangeOptions): Promise<void> {
   if (!options.settings)
-    throw new Error(`specify at least one setting: \`${commandLine('settings', ['set', '--help'])}\` lists them`);
+    throw new Error(`specify at least one setting: \`${commandLine('settings', ['set', '--help-all'])}\` lists them`);
   for (const flag of Object.keys(options.settings)) resolveFlagName(flag);
   return change(data, { set: parseFlagValues(toArguments(options.settings), process.cwd()), unset: [] }, options);
 }

@@ -41,6 +41,6 @@ export function resolveFlagName(name: string): string {
     .filter((candidate) => !hasLifetime(candidate, 'command', 'alias'));
   if (known.includes(flag)) return flag;
   const nearest = nearestWord(flag, known);
-  const advice = nearest ? `did you mean ${nearest}?` : `\`${commandLine('up', ['--help'])}\` lists the flags`;
+  const advice = nearest ? `did you mean ${nearest}?` : `\`${commandLine('up', ['--help-all'])}\` lists the flags`;
   throw new Error(`${typed} is not a setting of a single-node cluster; ${advice}`);
 }

@@ -68,6 +68,7 @@ function accessSamples(places: SamplePlaces): Samples {
     '--service-account-key-file': key,
     '--service-account-max-token-expiration': '2h',
     '--service-account-signing-key-file': key,
+    '--store-ca-file': certificate, // Beside --store, it would need a Redis with TLS.
     '--token-auth-file': write(places, 'tokens', `${SAMPLE_TOKEN},jane,1\n`),
   };
 }
@@ -162,6 +163,5 @@ export function sharedStoreSamples(places: SamplePlaces): Samples {
     '--runtime': 'simulated',
     '--service-proxy': 'external',
     '--store': places.store,
-    '--store-ca-file': write(places, 'certificate.pem', rsaCertificate.chain),
   };
 }
