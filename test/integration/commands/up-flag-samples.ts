@@ -33,7 +33,7 @@ const serverConfig = (kind: string, fields: object): object => ({
 });
 
 const webhook = (places: SamplePlaces): string =>
-  write(places, 'webhook', { clusters: [{ cluster: { server: `http://${places.sink}` } }], users: [{ user: {} }] });
+  write(places, 'webhook', { clusters: [{ cluster: { server: `https://${places.sink}` } }], users: [{ user: {} }] });
 
 export const SAMPLE_TOKEN = 'a-sample-token';
 
