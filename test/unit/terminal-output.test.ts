@@ -13,7 +13,7 @@ const ALLOWED: Readonly<Record<string, number>> = {
   'cli/commands/k/logs.ts': 1,
   // The user's own file, and the output of the user's own code.
   'cli/commands/backup/dump.ts': 1,
-  'cli/commands/fleet/show-settings.ts': 1,
+  'cli/commands/settings/show-fleet.ts': 1,
   'cli/commands/extension/deploy-extension.ts': 1,
   // Pipes between Troupe's processes.
   'cli/commands/node-container/main.ts': 3,

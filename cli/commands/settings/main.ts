@@ -23,13 +23,13 @@ function findDataDirectory({ data, fleet }: Options): string | undefined {
 
 export async function list(options: Options): Promise<void> {
   const data = findDataDirectory(options);
-  if (data === undefined) return (await import('../fleet/show-settings.js')).listSettings(options);
+  if (data === undefined) return (await import('./show-fleet.js')).listSettings(options);
   return (await import('./show-single-node.js')).listSettings(data, options.output);
 }
 
 export async function get(name: string, options: Options): Promise<void> {
   const data = findDataDirectory(options);
-  if (data === undefined) return (await import('../fleet/show-settings.js')).getSetting(name, options);
+  if (data === undefined) return (await import('./show-fleet.js')).getSetting(name, options);
   return (await import('./show-single-node.js')).getSetting(data, name);
 }
 

@@ -1,4 +1,4 @@
-/** `troupe settings` and `troupe settings get`. */
+/** `troupe settings` and `troupe settings get` for a fleet. */
 import { localControlPlaneNode, runsControlPlane } from '../../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { commandLine } from '../../../server/process/command-line.js';
