@@ -28,6 +28,8 @@ import { simulatedLog } from './simulated-logs.js';
 import { serveHttp } from './simulated-port.js';
 import { type SimulatedListener, SimulatedNetwork } from './simulated-network.js';
 
+export const SIMULATED_MEMORY_BYTES = 256 * 1024 ** 3;
+
 export interface SimulatedRuntimeOptions extends SimulatedRandomnessOptions {
   readonly clock: Clock;
   readonly random: Random;
@@ -81,7 +83,7 @@ export class SimulatedRuntime implements ContainerRuntime {
       kernelVersion: '6.1.0',
       architecture: 'amd64',
       cpuCores: this.options.cpuCores ?? 32,
-      memoryBytes: this.options.memoryBytes ?? 256 * 1024 ** 3,
+      memoryBytes: this.options.memoryBytes ?? SIMULATED_MEMORY_BYTES,
       cgroupDriver: 'none',
       cgroupVersion: 2,
       hasAppArmor: true,

@@ -14,6 +14,7 @@ export function kubeletConfig(options: NodeAgentOptions, { cgroupDriver }: Pick<
       maxPods: options.podsMax ?? agentLimits.podsDefault,
       nodeStatusUpdateFrequency: `${agentLimits.heartbeatMs / 1000}s`,
       evictionHard: options.evictionHard,
+      systemReserved: options.systemReserved,
       allowedUnsafeSysctls: options.unsafeSysctls,
       seccompDefault: options.seccompDefault ?? true,
       failSwapOn: false,

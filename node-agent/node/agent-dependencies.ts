@@ -26,6 +26,8 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDns?: ClusterDns;
   /** The eviction thresholds by signal, for `/configz`. */
   readonly evictionHard?: Readonly<Record<string, string>>;
+  /** The value of `--system-reserved`, for `/configz`. */
+  readonly systemReserved?: Readonly<Record<string, string>> | undefined;
   /** Whether to record Events about the node itself. Defaults to true. */
   readonly nodeEvents?: boolean;
   /** The API address that pods get in KUBERNETES_SERVICE_HOST and related variables. */

@@ -19,6 +19,8 @@ import type { AgentFeatures } from './agent-features.js';
 import type { SimulatedSiteNetwork } from '../healing/simulated-site-network.js';
 import type { LoadHealing } from './lazy-healing.js';
 
+export const SIMULATED_DISK = '1Ti';
+
 type MachineOptions = Omit<SimulatedRuntimeOptions, 'clock' | 'random' | 'network'>;
 
 export interface SimulatedFleetDependencies extends Contained {
@@ -152,7 +154,7 @@ export class SimulatedFleet {
         ],
         ...options,
         ...shape.node,
-        capacity: { 'ephemeral-storage': '1Ti', ...options?.capacity, ...shape.node?.capacity },
+        capacity: { 'ephemeral-storage': SIMULATED_DISK, ...options?.capacity, ...shape.node?.capacity },
         labels: { 'node.troupe.dev/simulated': 'true', ...options?.labels, ...shape.node?.labels },
       },
     });

@@ -62,7 +62,7 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
       /** Set if the agent runs in a container on the engine's machine, with these options instead of the others. */
       readonly container?: ContainerNodeOptions;
     })
-  | {
+  | (Pick<AgentSettings, 'reserved' | 'thresholds'> & {
       readonly runtime: 'simulated';
       readonly nodes: number;
       /** One per node. */
@@ -71,7 +71,7 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
       readonly shapesFile?: string;
       /** Simulated only as a fallback, because there is no Docker Engine. */
       readonly isStandIn?: boolean;
-    }
+    })
 );
 
 export type RealMachineOptions = Exclude<MachineOptions, { runtime: 'simulated' }>;
@@ -160,7 +160,15 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
   const labels = { ...deps.registration?.labels, ...labelsOf(options, nodeNames, deps) };
   const keys = Object.keys(deps.registration?.labels ?? {}).join();
   const annotations = keys === '' ? undefined : { [FLAG_LABELS_ANNOTATION]: keys };
-  const agents: NodeAgentOptions = { apiService, onRegistrationError, ...deps.registration, labels, annotations };
+  const systemReserved = options.reserved;
+  const agents: NodeAgentOptions = {
+    apiService,
+    onRegistrationError,
+    ...deps.registration,
+    labels,
+    annotations,
+    systemReserved,
+  };
   const machine =
     options.runtime !== 'simulated'
       ? await (await import('./real-machine.js')).startRealMachine(options, nodeNames[0]!, deps, {
@@ -227,7 +235,7 @@ export async function loadMachine(options: MachineOptions): Promise<unknown> {
 }
 
 async function startSimulated(
-  { shapes, logs }: Extract<MachineOptions, { runtime: 'simulated' }>,
+  { shapes, logs, reserved, thresholds }: Extract<MachineOptions, { runtime: 'simulated' }>,
   nodeNames: readonly string[],
   deps: MachineDependencies,
   options: NodeAgentOptions,
@@ -240,10 +248,17 @@ async function startSimulated(
     random,
     turn,
     logger,
-    options,
+    options: {
+      ...options,
+      ...(thresholds && { evictionHard: Object.fromEntries(thresholds.map(({ signal, least }) => [signal, least])) }),
+    },
     containment: deps.containment,
     ...(await openNodeParts({ ...deps, logLimits: logs })),
   });
-  const registered = fleet.start(nodeNames, shapes && ((index) => shapes[index]!));
+  const reserving = (reserved ?? thresholds) && (await import('./shapes/reserving-shape.js'));
+  const all = reserving
+    ? nodeNames.map((_, i) => reserving.withReservation(shapes?.[i] ?? {}, thresholds, reserved))
+    : shapes;
+  const registered = fleet.start(nodeNames, all && ((index) => all[index]!));
   return { nodeNames, registered, stop: () => fleet.stop() };
 }

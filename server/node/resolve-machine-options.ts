@@ -70,11 +70,11 @@ async function resolveRuntime(
   const shutdownSeconds = await secondsOf(options);
   const providers = await providersOf(options);
   const { nodes = 1, nodeShapes } = options;
-  if (nodeShapes !== undefined) return shapedMachineOptions(options, nodeShapes);
+  if (nodeShapes !== undefined) return { ...(await shapedMachineOptions(options, nodeShapes)), reserved, thresholds };
   if (nodes > 1 && choice.runtime === undefined && choice.nodes !== undefined)
     warnSimulatedNodes(nodes, persisted, progress);
   if (options.runtime === 'simulated' || (nodes > 1 && options.runtime === undefined))
-    return { runtime: 'simulated', nodes };
+    return { runtime: 'simulated', nodes, reserved, thresholds };
   const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
   const { seccompDefault, serviceDriver, dns, yes } = options;
   const edge = { ...pickIngressProxyFlags(options), yes };
@@ -91,7 +91,7 @@ async function resolveRuntime(
   const wanted = { isRequired: options.runtime === 'docker', isRemembered: choice.runtime === undefined, nodes, yes };
   const engine = await chooseDocker({ ...wanted, persisted: persisted?.docker, dataDirectory, progress });
   if (engine) return { ...engine, providers, dns, ...own };
-  return { runtime: 'simulated', nodes, isStandIn: true };
+  return { runtime: 'simulated', nodes, reserved, thresholds, isStandIn: true };
 }
 
 /** Validates the flag before anything is started. */

@@ -7,6 +7,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { hasLifetime, isKept } from '../../../cli/commands/up/flag-lifetimes.js';
 import { createUpParser } from '../../../cli/commands/up/flag-values.js';
+import { valueOf } from '../../../schemas/meta/quantity.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { whyNoCluster } from '../../harness/cluster/cluster-processes.js';
 import { freePort, NatsServer } from '../../harness/cluster/nats-server.js';
@@ -99,6 +100,9 @@ test.serial('a start without flags keeps each flag, unless it is listed as apply
   t.is(runningCluster(place.data)!.url, `https://${samples['--api']}`);
   t.true(await place.alwaysPulls());
   t.false(await place.acceptsToken());
+  const { body: node } = await rawApi(path.join(place.data, 'admin.kubeconfig'))('GET', '/api/v1/nodes/node-1');
+  const { capacity, allocatable } = node.status;
+  t.is(valueOf(capacity.memory) - valueOf(allocatable.memory), valueOf('1Gi') + valueOf('500Mi'));
 });
 
 skipIf(whyNoCluster(), test.serial)('the same holds on NATS and Redis', async (t) => {
