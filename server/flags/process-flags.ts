@@ -250,7 +250,7 @@ export function defineNode(program: Command): Command {
     .option(
       '--control-plane-endpoints <list>',
       "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
-      (list: string, before: readonly object[] = []) => [...before, ...list.split(',').map(parseHostAndPort)],
+      (list: string, before?: readonly object[]) => [...(before ?? []), ...list.split(',').map(parseHostAndPort)],
     )
     .option(
       '--kubelet-port <port>',

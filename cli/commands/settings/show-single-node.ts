@@ -29,7 +29,7 @@ function readScopes(data: string): Scopes {
 
 export function listSettings(data: string, output: string | undefined): void {
   const scopes = readScopes(data);
-  if (output === 'json') return void stdout.json(scopes);
+  if (output === 'json') return stdout.json(scopes);
   const rows = (Object.keys(SCOPE_NAMES) as (keyof Scopes)[]).flatMap((scope) =>
     Object.entries(scopes[scope])
       .toSorted(([a], [b]) => a.localeCompare(b))
