@@ -29,7 +29,7 @@ class Place {
 
   constructor(t: ExecutionContext) {
     t.teardown(async () => {
-      await this.run('down');
+      if (runningCluster(this.data)) await this.run('down');
       rmSync(this.data, { recursive: true, force: true });
     });
   }
