@@ -29,6 +29,7 @@ import { addTestCluster } from './commands/test-cluster/test-cluster-command.js'
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { addVolume } from './commands/volume/volume-command.js';
+import { givenFlags } from './flags/cluster-flags.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
 
 /** `word` is the command that is about to run. */
@@ -120,7 +121,9 @@ function addDown(program: Command): void {
     .option('--yes', 'With --purge, do not ask for confirmation', false)
     .option('--dry-run', 'Change nothing; with --purge, name the claims whose data would be deleted')
     .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
-    .action(async (options) => (await import('../server/lifecycle/down.js')).down(options));
+    .action(async (options, command: Command) =>
+      (await import('./commands/down/main.js')).runDown(givenFlags(command).data, options),
+    );
 }
 
 function addStatus(program: Command): void {

@@ -20,6 +20,7 @@ export interface Call extends HttpCall {
 export interface ConnectOptions {
   readonly kubeconfig?: string;
   readonly data?: string;
+  readonly fleet?: string;
   /** Replaces the kubeconfig's current context. */
   readonly context?: string;
 }
@@ -51,7 +52,7 @@ export class ClusterClient {
     readonly requests: ApiRequests,
   ) {}
 
-  /** Uses the first of: `--kubeconfig`, the kubeconfig in `--data`, KUBECONFIG, and ./.troupe/admin.kubeconfig. */
+  /** Connects to the cluster that `findCluster` finds. */
   static async connect(options: ConnectOptions, settings: ClientSettings = {}): Promise<ClusterClient> {
     const loaded = loadKubeconfig(requireKubeconfigFiles(options), options.context);
     const environment = settings.isDirect ? {} : process.env;

@@ -1,9 +1,16 @@
 /** The commands that run a cluster's processes. Their flags are defined in server/flags. */
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 
 export function addUp(program: Command): void {
-  defineUp(program).action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
+  defineUp(program).hook('preAction', warnOfSecondCluster).action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
+}
+
+/** Only a start that creates the default directory loads the search. */
+async function warnOfSecondCluster(up: Command): Promise<void> {
+  if (up.getOptionValueSource('data') === 'default' && !existsSync(up.getOptionValue('data')))
+    (await import('../cluster/second-cluster.js')).warnOfSecondCluster();
 }
 
 export function addRoles(program: Command): void {

@@ -14,7 +14,7 @@ import { type ClusterClient, ServerError } from '../../client/cluster-client.js'
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
-import { getMachine, type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { getMachineOrNode, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { assertNoOtherDrained, handOver, waitForReplication, waitUntilInService, setLeaving } from './handover.js';
 import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
 import { setNonVotingLeaving, waitUntilDrained } from './drain-non-voting.js';
@@ -40,7 +40,7 @@ export async function drainMachine(name: string, options: DrainOptions, planMove
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
   const drained = await withCluster(options, async (records, client) => {
-    const machine = await getMachine(name, records);
+    const machine = await getMachineOrNode(name, records, client);
     if (machine.nonVoting && !directory.exists)
       throw new Error(
         `cannot drain the control-plane node ${name} from outside the cluster: run this on one of its machines`,
@@ -96,14 +96,14 @@ export async function drainMachine(name: string, options: DrainOptions, planMove
 
 /** Resolves once the node has caught up, so that another control-plane node can be shut down. */
 export async function uncordonMachine(name: string, options: MachinesOptions): Promise<void> {
-  const controlPlane = await withCluster(options, async (records) =>
-    getControlPlaneOf(await getMachine(name, records), records, options),
+  const controlPlane = await withCluster(options, async (records, client) =>
+    getControlPlaneOf(await getMachineOrNode(name, records, client), records, options),
   );
   if (controlPlane?.hasFailover) await waitForReplication(name, new FleetDirectory(options.fleet));
   await withCluster(options, async (records, client) => {
     await setLeaving(name, false, records);
     await setNonVotingLeaving(name, false, records);
-    await setCordoned(nodesOf(await getMachine(name, records)), false, client);
+    await setCordoned(nodesOf(await getMachineOrNode(name, records, client)), false, client);
   });
   if (controlPlane?.hasFailover) await waitUntilInService(name, new FleetDirectory(options.fleet));
 }

@@ -5,7 +5,7 @@ import { summarizeMachine } from '../../schemas/fleet/machine-listing.js';
 import type { MachineList, MachineSummary } from '../../schemas/fleet/machine-summary.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { measureFleet } from '../health/measure-fleet.js';
-import type { MachinesOptions } from '../state/cluster-access.js';
+import { asMachine, type MachinesOptions } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 
@@ -15,9 +15,15 @@ export async function readMachineSummaries(
   options: MachinesOptions,
 ): Promise<readonly MachineSummary[]> {
   const machines = await readFromApi(client);
+  if (machines.length === 0) return summarizeNodes(client);
   const directory = new FleetDirectory(options.fleet);
   const health = isOwnCluster(machines, directory) ? await measureFleet(directory) : undefined;
   return health ? machines.map((machine) => ({ ...machine, loss: lossOf(health, machine) })) : machines;
+}
+
+async function summarizeNodes(client: ClusterClient): Promise<readonly MachineSummary[]> {
+  const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+  return items.map((node) => summarizeMachine(asMachine(node), () => node));
 }
 
 function isOwnCluster(machines: readonly MachineSummary[], directory: FleetDirectory): boolean {

@@ -1,13 +1,9 @@
 /** Defines `troupe backup now`, `list`, `verify` and `dump`, which work from any machine. */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { ConnectOptions } from '../../../client/cluster-client.js';
-import { kubeconfigFiles } from '../../../client/kubeconfig-files.js';
-import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { type ClusterFlags, findCluster, type Place } from '../../../client/find-cluster.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { examples } from '../../../server/process/command-line.js';
-import { withCluster } from '../../flags/cluster-flags.js';
+import { VOLUME_PLACES, withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 
 export const atOption = (): Option =>
@@ -27,23 +23,17 @@ export function parseSnapshotId(text: string): string {
 export const snapshotOption = (description: string, flag = '--snapshot'): Option =>
   new Option(`${flag} <id>`, description).argParser(parseSnapshotId).conflicts('at');
 
-/** Falls back to this machine's fleet, where `troupe backup enable` needs no kubeconfig either. */
-export function chooseKubeconfig({
-  kubeconfig,
-  data,
-  fleet,
-}: ConnectOptions & { readonly fleet: string }): string | undefined {
-  if ((kubeconfig ?? data) !== undefined) return kubeconfig;
-  const own = path.join(path.dirname(fleet), 'admin.kubeconfig');
-  const hasOther = process.env['KUBECONFIG'] || kubeconfigFiles({}).some((file) => existsSync(file));
-  return fleet !== FLEET_FILE || (!hasOther && existsSync(own)) ? own : undefined;
+/** The value of `--kubeconfig` with which a connection goes to the fleet, if that is found in the first places. */
+export function chooseKubeconfig(flags: ClusterFlags, first: readonly Place[]): string | undefined {
+  const found = findCluster(flags, first);
+  return found?.fleet === undefined || found.place === 'KUBECONFIG' ? flags.kubeconfig : found.kubeconfigs[0];
 }
 
-export const withClusterOrFleet = (command: Command): Command =>
+export const withClusterOrFleet = (command: Command, first = VOLUME_PLACES): Command =>
   withCluster(
     withFleetFlag(command).hook(
       'preAction',
-      () => void command.setOptionValue('kubeconfig', chooseKubeconfig(command.opts())),
+      () => void command.setOptionValue('kubeconfig', chooseKubeconfig(command.opts(), first)),
     ),
   );
 

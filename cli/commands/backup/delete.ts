@@ -17,7 +17,8 @@ import { columnsOf } from '../../output/table.js';
 import { activeTransfers } from './follow-request.js';
 import { earlierSnapshotsOf } from './list-snapshots.js';
 import { type OpenTarget, openTargetWith } from './open-target.js';
-import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
+import { refuseElsewhere } from '../../cluster/require-cluster.js';
+import { type OwnClusterOptions, requireOwnCluster, STORE_PLACES } from './own-cluster.js';
 import { parseClaim } from './parse-claim.js';
 import { readBackups } from './read-backups.js';
 import { readClaimSnapshots } from './target-claims.js';
@@ -33,6 +34,7 @@ export async function deleteSnapshots(source: string, ids: readonly string[], op
   const isCluster = source === CLUSTER_REPOSITORY;
   if (!isCluster) parseClaim(source);
   const cluster = requireOwnCluster(options);
+  refuseElsewhere(options, STORE_PLACES);
   await withOwnClient(cluster, async (client) => {
     const { access } = await readPolicy(client);
     const target = await openTargetWith(access, await requireRestic(new Progress(), options.yes));

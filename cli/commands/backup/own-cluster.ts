@@ -1,6 +1,6 @@
 /** Finds the cluster whose control plane is on this machine, and lists its objects. */
-import path from 'node:path';
 import type { ClusterClient } from '../../../client/cluster-client.js';
+import { type FoundCluster, findCluster, type Place } from '../../../client/find-cluster.js';
 import {
   hasEmbeddedStore,
   hasInstallation,
@@ -10,7 +10,9 @@ import {
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeWrongRole, FLEET_FILE, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { dataFlag } from '../../../server/process/command-line.js';
+import { describeCluster, withRunningClusters } from '../../cluster/describe-clusters.js';
+import { requireLocal } from '../../cluster/require-cluster.js';
 
 export interface OwnClusterOptions {
   readonly fleet: string;
@@ -20,25 +22,31 @@ export interface OwnClusterOptions {
 /** Even if each object has the maximum size, a page fits in memory. */
 const PAGE_ITEMS = '100';
 
-export function findOwnCluster(options: OwnClusterOptions): LocalCluster | undefined {
-  const data = path.resolve(options.data ?? '.troupe');
-  const directory = new FleetDirectory(options.fleet);
-  const mayBeSingle = options.data !== undefined || (!directory.exists && options.fleet === FLEET_FILE);
-  if (mayBeSingle && (hasEmbeddedStore(data) || hasSharedStore(data))) return { data };
-  const fleet = directory.exists ? directory.read() : undefined;
-  if (!fleet || (options.data !== undefined && data !== fleet.data)) return undefined;
+/** The commands that need a cluster's store look here first. */
+export const STORE_PLACES: readonly Place[] = ['fleet', 'workingDirectory'];
+
+/** Undefined unless this user can read the cluster's store on this machine. Throws on a worker. */
+export function toOwnCluster({ data, fleet: file }: FoundCluster): LocalCluster | undefined {
+  if (data !== undefined) return hasEmbeddedStore(data) || hasSharedStore(data) ? { data } : undefined;
+  const directory = file === undefined ? undefined : new FleetDirectory(file);
+  if (!directory?.exists) return undefined;
+  const fleet = directory.read();
   if (!localControlPlaneNode(fleet)) throw new Error(describeWrongRole(fleet));
-  return { data: fleet.data, fleet: options.fleet };
+  return { data: fleet.data, fleet: directory.file };
 }
 
-export function requireOwnCluster(options: OwnClusterOptions): LocalCluster {
-  const found = findOwnCluster(options);
-  if (found) return found;
-  const cause =
-    options.data === undefined
-      ? 'this machine is not part of a cluster'
-      : `${displayPath(path.resolve(options.data))} has no store that this user can read`;
-  throw new Error(`${cause}: run this on a control-plane node, or name the directory of \`troupe up\` with --data`);
+/** Finds a cluster only by the flags and in `STORE_PLACES`. */
+export function findOwnCluster({ fleet, data }: OwnClusterOptions): LocalCluster | undefined {
+  const found = findCluster({ fleet, data }, STORE_PLACES);
+  return found && (found.place === 'flag' || STORE_PLACES.includes(found.place)) ? toOwnCluster(found) : undefined;
+}
+
+export function requireOwnCluster({ fleet, data }: OwnClusterOptions): LocalCluster {
+  const found = requireLocal(findCluster({ fleet, data }, STORE_PLACES));
+  const own = toOwnCluster(found);
+  if (own) return own;
+  const fix = 'run this on a control-plane node, or name the directory of `troupe up` with --data';
+  throw new Error(withRunningClusters(`${describeCluster(found)} has no store that this user can read: ${fix}`));
 }
 
 /** For a cluster that has backups. A second installation on a shared store would suspend them. */

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { findCluster } from '../../../client/find-cluster.js';
 import { ADMIN_USER, type User } from '../../../gateway/access/user.js';
 import { LinkSessions } from '../../../features/dashboard/server/link-sessions.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
@@ -55,9 +56,9 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
 }
 
 /** Returns a link to the dashboard of `troupe up`, if the kubeconfig is that cluster's and is the administrator's. */
-function createOwnLink({ kubeconfig, data }: ConnectOptions, server: string, user: User): string | undefined {
-  const file = kubeconfig ?? (data ? undefined : process.env['KUBECONFIG']);
-  const dataDirectory = file ? path.dirname(file) : data || '.troupe';
+function createOwnLink(options: ConnectOptions, server: string, user: User): string | undefined {
+  const dataDirectory = findCluster(options)?.data;
+  if (dataDirectory === undefined) return undefined;
   const run = runningCluster(dataDirectory);
   const isAdmin = user.name === ADMIN_USER.name && ADMIN_USER.groups.every((group) => user.groups.includes(group));
   if (!isAdmin || !run?.dashboardUrl || run.url !== server) return undefined;

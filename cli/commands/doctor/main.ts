@@ -1,11 +1,12 @@
 /** `troupe doctor`: tests the data path, checks the security settings, and suggests a fix for each problem. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { type FoundCluster, findCluster, DATA_DIRECTORY, type Place } from '../../../client/find-cluster.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
+import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { dependencyFindings, runtimeProgramsOf } from './dependencies.js';
@@ -34,20 +35,21 @@ export interface DoctorOptions {
 
 /** Sets the exit code to 1 if any check is `bad`. Throws if no cluster is running. */
 export async function runDoctor(options: DoctorOptions): Promise<void> {
-  const { data = defaultData, output, bus, store } = options;
-  const isRemote = (options.kubeconfig ?? options.context) !== undefined;
-  const fleet = isRemote ? undefined : selectFleet(options);
+  const { output, bus, store } = options;
   const isDataPathOnly = options.dataPath === true || options.node !== undefined;
+  const hasServers = (bus ?? store) !== undefined;
+  const { data: directory, fleet: file = options.fleet } = findDoctorsCluster(options, isDataPathOnly) ?? {};
+  const fleet = file === undefined ? undefined : new FleetDirectory(file);
   if (isDataPathOnly && fleet)
     return report(await (await import('./fleet.js')).fleetDataPathFindings(fleet, options.node), output, '');
-  if (isDataPathOnly || isRemote)
-    return report(await (await import('./remote.js')).remoteFindings(options, isDataPathOnly), output, '');
   if (fleet) {
-    if ((bus ?? store) !== undefined)
-      throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
+    if (hasServers) throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
     return report(await (await import('./fleet.js')).fleetFindings(fleet), output, '');
   }
-  const directory = path.resolve(data);
+  if (directory === undefined && hasServers)
+    throw new Error('--bus and --store need the data directory of the cluster or of a gateway: add --data DIR');
+  if (directory === undefined || isDataPathOnly)
+    return report(await (await import('./remote.js')).remoteFindings(options, isDataPathOnly), output, '');
   const run = runningCluster(directory);
   assertRunning(directory, run !== undefined);
   const start = startCommandFormatter(directory, run?.flags ?? {});
@@ -71,17 +73,12 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
   }
 }
 
-const defaultData = './.troupe';
-
-/**
- * Returns this machine's fleet, unless the options or a cluster running in the default data directory select another.
- */
-function selectFleet({ data, fleet, bus, store }: DoctorOptions): FleetDirectory | undefined {
-  const directory = new FleetDirectory(fleet ?? FLEET_FILE);
-  if (fleet !== undefined) return directory;
-  if (!directory.exists) return undefined;
-  if (data !== undefined) return path.resolve(data) === directory.read().data ? directory : undefined;
-  return (bus ?? store) !== undefined || runningCluster(defaultData) ? undefined : directory;
+/** Undefined if a flag names the fleet file, or asks for the checks that need only the API. */
+function findDoctorsCluster(options: DoctorOptions, isDataPathOnly: boolean): FoundCluster | undefined {
+  if ((options.kubeconfig ?? options.context ?? options.fleet) !== undefined) return undefined;
+  const skipsFleet = (options.bus ?? options.store ?? runningCluster(DATA_DIRECTORY)) !== undefined;
+  const first: Place[] = skipsFleet ? [] : ['fleet'];
+  return findCluster(options, isDataPathOnly ? first : [...first, 'workingDirectory']);
 }
 
 /** These are persisted in the data directory, so a restart need not repeat them. */
@@ -104,8 +101,9 @@ function assertRunning(directory: string, runs: boolean): void {
   if (runs) return;
   const isStopped = existsSync(path.join(directory, 'store'));
   if (!isStopped && existsSync(path.join(directory, 'admin.kubeconfig'))) return;
+  const running = describeRunningClusters();
   throw new Error(
-    `no cluster is running in ${displayPath(directory)}; start one with: ${commandLine('up', dataFlag(directory))}`,
+    `no cluster is running in ${displayPath(directory)}${running ? ` (${running})` : ''}; start one with: ${commandLine('up', dataFlag(directory))}`,
   );
 }
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { findCluster } from '../../../client/find-cluster.js';
 import { imageArchive } from '../../../node-agent/containers/image-archive.js';
 import { type TarEntry, tarArchive } from '../../../node-agent/containers/tar-archive.js';
 import type { Node } from '../../../schemas/meta/object.js';
@@ -63,7 +63,8 @@ function localDirectoryOf(node: Node, options: ConnectOptions): string | undefin
   // The node of kind or k3s shares this machine's kernel too, but has another runtime.
   if (process.platform !== 'linux' || !kubeletVersion?.includes('+troupe')) return undefined;
   if (bootID !== readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) return undefined;
-  for (const candidate of [...requireKubeconfigFiles(options).map((file) => path.dirname(file)), options.data]) {
+  // A copy of a kubeconfig does not lead to its cluster's directory.
+  for (const candidate of [findCluster(options), findCluster({ data: options.data }, ['workingDirectory', 'fleet'])]) {
     try {
       const directory = findNodeDirectory(candidate);
       if ((readPersistedMachine(directory)?.runtime ?? 'simulated') !== 'simulated') return directory;

@@ -4,6 +4,7 @@ import { runsControlPlane } from '../../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { findCluster } from '../../../client/find-cluster.js';
 import { columnsOf } from '../../output/table.js';
 import {
   formatCells,
@@ -39,9 +40,9 @@ export async function certs(options: CertsOptions): Promise<void> {
 
 /** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
 async function collectCertificates(options: CertsOptions): Promise<readonly ObservedCertificate[]> {
-  const directory = new FleetDirectory(options.fleet);
-  if (!directory.exists || options.kubeconfig || options.data || options.context)
-    return collectApiCertificates(options);
+  const file = (options.kubeconfig ?? options.context) === undefined ? findCluster(options, ['fleet'])?.fleet : undefined;
+  if (file === undefined) return collectApiCertificates(options);
+  const directory = new FleetDirectory(file);
   const fleet = directory.read();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) stderr.line(lostAddress);

@@ -5,11 +5,11 @@ import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { ENROLMENT_DAYS_MAX, isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { FLEET_FILE, HOSTS_PER_MACHINE_MAX } from '../../../schemas/fleet/machines.js';
 import { isPublicAddress } from '../../../schemas/fleet/public-endpoint.js';
-import { examples } from '../../../server/process/command-line.js';
+import { commandLine, examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { configOption } from '../../../server/flags/process-flags.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
-import { withCluster, withKubeconfig } from '../../flags/cluster-flags.js';
+import { needingFleet, withCluster, withDataFlag, withKubeconfig } from '../../flags/cluster-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 import { addRollout } from './rollout-commands.js';
@@ -62,15 +62,15 @@ export function addFleet(program: Command): void {
     .description('Uninstall: remove what `troupe init` or `troupe join` created on this machine')
     .option('--yes', 'Do not ask for confirmation', false)
     .option('--dry-run', 'Name the data that would be affected, without changing anything')
-    .action(async (options) => (await import('../../../fleet/install/reset.js')).reset(options));
-  withFleetFlag(program.command('change-runtime'))
+    .action(async (options) => (await import('./reset.js')).runReset(options));
+  withFleetFlag(needingFleet(program.command('change-runtime'), 'start it again with another --runtime'))
     .description("Change this machine's container runtime; drain its node first")
     .argument('<runtime>', `docker, containerd, or ${CRI_SOCKET_HELP}`, parseRuntimeFlag)
     .addHelpText('after', examples('change-runtime', ['containerd']))
     .action(async (runtime, options) =>
       (await import('../../../fleet/install/change-runtime.js')).changeMachineRuntime(runtime, options),
     );
-  withVirtualIpFlags(withFleetFlag(program.command('change-address')), ' (default: as before)')
+  withVirtualIpFlags(withFleetFlag(needingFleet(program.command('change-address'))), ' (default: as before)')
     .description("Change a control-plane node's IP address, or record another node's new address")
     .argument('[address]', "New IP address (default: this machine's first address)", parseIpAddress)
     .option('--node <name>', 'Control-plane node whose address changed (default: this machine)')
@@ -88,7 +88,7 @@ export function addFleet(program: Command): void {
     .description('Spread the store over Redis servers, or recover it')
     .helpCommand(false);
   addStoreServers(store, withStoreFlags);
-  withFleetFlag(store.command('recover'))
+  withFleetFlag(needingFleet(store.command('recover')))
     .description(
       'Restart a stopped control plane with the newest copy of the store, on two nodes or on this one alone; first shows which data may be missing',
     )
@@ -138,13 +138,15 @@ const allowUnsafeOption = (): Option =>
 function addUpgrade(program: Command): void {
   const steps =
     'back: roll back to the previous version; status: show the versions of all hosts and gateways; finish: switch to the new storage format once all are upgraded, which rules out a rollback';
-  const upgrade = withStoreFlags(program.command('upgrade'))
+  const upgrade = withDataFlag(withStoreOptions(program.command('upgrade')))
     .description("Restart this machine's processes on the installed version, without stopping pods")
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
     .addOption(allowUnsafeOption())
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
       if (step === 'status') return (await import('./upgrade-status.js')).upgradeStatus(options);
+      const instead = step === 'finish' ? WITHOUT_FLEET : `install the other version, and run \`${commandLine('restart')}\``;
+      if (options.store === undefined) (await import('../../cluster/require-cluster.js')).requireFleet(options, instead);
       if (step === 'finish')
         return printResult((await import('../../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options));
       return (await import('../../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);
@@ -173,7 +175,11 @@ function addShards(program: Command): void {
     .action(async (name, count, options) => printResult((await commands()).setShards(name, count, options)));
 }
 
-const withStoreFlags = (command: Command): Command =>
+const WITHOUT_FLEET = 'if the cluster is stored in Redis, name that with --store URL';
+
+const withStoreFlags = (command: Command): Command => withStoreOptions(needingFleet(command, WITHOUT_FLEET));
+
+const withStoreOptions = (command: Command): Command =>
   withFleetFlag(command)
     .option('--store <url>', 'Redis URL of a manually installed cluster, e.g. redis://troupe.admin@HOST:6379')
     .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
@@ -199,11 +205,11 @@ function addMachines(program: Command): void {
     .aliases(['nodes', 'machine'])
     .description('List, add, drain, replace and remove machines')
     .helpCommand(false);
-  withAdminFlags(machines.command('list', { isDefault: true }))
+  withDataFlag(withAdminFlags(machines.command('list', { isDefault: true })))
     .description("List the cluster's machines")
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./machines.js')).listMachines(options));
-  withPublicFlags(withAdminFlags(machines.command('token')))
+  withPublicFlags(withAdminFlags(needingFleet(machines.command('token'))))
     .description('Create a join token and print the join command')
     .option(
       '--control-plane, --control',
@@ -215,7 +221,7 @@ function addMachines(program: Command): void {
     .option('--uses <count>', 'Number of machines that can use the token', integerUpTo(usesMax), 1)
     .option('--site <name>', 'Site that the joining machines belong to; they cannot change it', parseSiteName)
     .action(async (options) => (await import('./machines.js')).printJoinToken(options));
-  withAdminFlags(machines.command('expose'))
+  withAdminFlags(needingFleet(machines.command('expose')))
     .description('Let remote workers join and connect through one HTTPS port of this control-plane node')
     .option('--port <port>', 'Port to listen on (default: 443)', integerUpTo(portMax))
     .option(
@@ -234,7 +240,7 @@ function addMachines(program: Command): void {
     .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['remove m4']))
     .action(async (name, options) => (await import('./machines.js')).removeMachine(name, options));
-  withPublicFlags(withAdminFlags(machines.command('replace')))
+  withPublicFlags(withAdminFlags(needingFleet(machines.command('replace'))))
     .description(
       'Print a join command for a machine that replaces this one; the old machine is removed when it is used',
     )
@@ -244,7 +250,7 @@ function addMachines(program: Command): void {
     .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['replace m2']))
     .action(async (name, options) => (await import('./machines.js')).replaceMachine(name, options));
-  withAdminFlags(machines.command('drain'))
+  withDataFlag(withAdminFlags(machines.command('drain')))
     .description('Evict pods from a machine and hand over its control-plane roles, so that it can be shut down')
     .argument('<name>', 'Machine name')
     .option('--force', 'Also evict pods that no controller will recreate', false)
@@ -254,13 +260,13 @@ function addMachines(program: Command): void {
     .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))
     .action(async (name, options) => (await import('../volume/drain.js')).drain(name, options));
-  withClusterOrFleet(machines.command('release'))
+  withClusterOrFleet(machines.command('release'), ['controlPlane'])
     .description('Let the pods and CSI volumes of a machine that is switched off move to other nodes')
     .argument('<name>', 'Machine name')
     .option('--powered-off', 'Confirm that the machine is switched off, instead of being asked')
     .addHelpText('after', examples('machines', ['release m2']))
     .action(async (name, options) => (await import('./release.js')).releaseMachine(name, options));
-  withAdminFlags(machines.command('uncordon'))
+  withDataFlag(withAdminFlags(machines.command('uncordon')))
     .description('Allow pods on a drained machine again')
     .argument('<name>', 'Machine name')
     .action(async (name, options) =>
@@ -279,7 +285,7 @@ function addEnrolment(program: Command): void {
     .description('List the enrolment tokens, and the machines that wait for approval')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => printResult((await load()).listEnrolment(options)));
-  withPublicFlags(withAdminFlags(enrolment.command('create')))
+  withPublicFlags(withAdminFlags(needingFleet(enrolment.command('create'))))
     .description('Create an enrolment token and print the command that prepares a disk image')
     .requiredOption('--site <name>', 'Site that the machines belong to', parseSiteName)
     .option('--days <count>', 'Days until the token expires', integerUpTo(ENROLMENT_DAYS_MAX), 365)

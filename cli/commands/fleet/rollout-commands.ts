@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { integerUpTo } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
+import { needingFleet } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { stdout } from '../../../server/process/terminal.js';
 
@@ -22,7 +23,7 @@ export function addRollout(upgrade: Command, withAdminFlags: (command: Command) 
     .description("Show the rollout's progress by stage and machine")
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(run(async (options) => (await load()).showRollout(options)));
-  withAdminFlags(workers.command('start'))
+  withAdminFlags(needingFleet(workers.command('start')))
     .description('Sign the version of Troupe that runs this command, and roll it out to the workers')
     .option(
       '--stage <sites>',

@@ -1,11 +1,35 @@
-/** `troupe upgrade status`: lists the version of each host and gateway. */
+/** `troupe upgrade status`: lists the version of each host and gateway, or of the API and each node. */
+import { ClusterClient } from '../../../client/cluster-client.js';
+import { findCluster } from '../../../client/find-cluster.js';
+import type { Node } from '../../../schemas/meta/object.js';
 import { release } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
+import { prepareConnectionErrors } from '../../cluster/prepare-errors.js';
 import { columnsOf } from '../../output/table.js';
 import { type StoreOptions, storeAccess, withFormat } from '../../../fleet/store/store-access.js';
 import { stdout } from '../../../server/process/terminal.js';
 
-export async function upgradeStatus(options: StoreOptions): Promise<void> {
+export async function upgradeStatus(options: StoreOptions & { readonly data?: string }): Promise<void> {
+  const hasStore = (options.store ?? findCluster(options, ['fleet'])?.fleet) !== undefined;
+  await (hasStore ? listStoreClients(options) : listApiVersions(options.data));
+}
+
+const troupeVersionIn = (gitVersion = ''): string => /\+troupe\.(.+)/.exec(gitVersion)?.[1] ?? '<unknown>';
+
+/** For `troupe up`, and for a cluster on other machines. */
+async function listApiVersions(data: string | undefined): Promise<void> {
+  await prepareConnectionErrors({ data });
+  const client = await ClusterClient.connect({ data });
+  const [{ gitVersion }, { items }] = await Promise.all([
+    client.get<{ gitVersion: string }>('/version'),
+    client.get<{ items: readonly Node[] }>('/api/v1/nodes'),
+  ]).finally(() => client.close());
+  const rows = items.map(({ metadata, status }) => ['node', metadata.name, troupeVersionIn(status?.nodeInfo?.kubeletVersion)]);
+  const table = columnsOf([['PROCESS', 'NAME', 'VERSION'], ['API', client.server, troupeVersionIn(gitVersion)], ...rows]);
+  stdout.lines([...table, '', `This command has version ${release.version}.`]);
+}
+
+async function listStoreClients(options: StoreOptions): Promise<void> {
   const access = storeAccess(options);
   const [format, users] = await withFormat(
     access,

@@ -1,12 +1,14 @@
 /** `troupe helm`: replaces this process with Helm, which so gets the terminal, the signals and the exit code. */
 import path from 'node:path';
 import { Command } from 'commander';
-import { kubeconfigFiles, requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
+import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
 import { findHelm, HELM } from '../../../features/helm/runner/find-helm.js';
 import { fetchedDirectory, type FoundProgram } from '../../../server/dependencies/find-program.js';
 import { commandStart } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
+import { prepareConnectionErrors } from '../../cluster/prepare-errors.js';
 import { checkNpmFlags } from '../k/npm-flags.js';
 import { type HelmInvocation, needsKubeconfig, splitArguments } from './split-arguments.js';
 
@@ -21,14 +23,20 @@ export async function runHelm(words: readonly string[]): Promise<void> {
   const invocation = splitArguments(words);
   const { args, fetch, helm } = invocation;
   if (fetch && helm !== undefined) throw new Error('--fetch and --helm cannot be used together');
-  // KUBECONFIG is set even if the file is missing, so that Helm never falls back to the cluster in ~/.kube/config.
-  const files = (needsKubeconfig(args) ? requireKubeconfigFiles : kubeconfigFiles)(invocation);
+  const files = await chooseKubeconfigs(invocation);
   const KUBECONFIG = files.map((file) => path.resolve(file)).join(path.delimiter);
   const found = fetch ? await download() : await findOrOffer(invocation);
   if (fetch && args.length === 0) return;
   // npm runs scripts in the package's directory, but paths of charts and values are relative to the user's.
   if (process.env['npm_lifecycle_event'] === 'troupe') process.chdir(process.env['INIT_CWD'] ?? '.');
   process.execve!(found.path, [found.path, ...args], { ...process.env, KUBECONFIG });
+}
+
+/** Names a file even if there is no cluster, so that Helm never falls back to the one in ~/.kube/config. */
+async function chooseKubeconfigs({ data, args }: HelmInvocation): Promise<readonly string[]> {
+  if (!needsKubeconfig(args)) return (findCluster({ data }) ?? findCluster({ data: DATA_DIRECTORY })!).kubeconfigs;
+  await prepareConnectionErrors({ data });
+  return requireKubeconfigFiles({ data });
 }
 
 async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundProgram> {

@@ -3,7 +3,7 @@ import { createReadStream, existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { DATA_DIRECTORY, type FoundCluster, findCluster } from '../../../client/find-cluster.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { formatImageReference, parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 import { exportDockerImage } from '../../../server/node/runtimes/docker-images.js';
@@ -11,14 +11,14 @@ import { readPersistedMachine } from '../../../server/node/persisted-machine.js'
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
+import { requireLocal } from '../../cluster/require-cluster.js';
 
-const DEFAULT_DATA = './.troupe';
 const GZIP_MAGIC = 0x1f8b;
 
 /** Also accepts the directory that holds a node's, such as a machine's. */
-export function findNodeDirectory(data: string | undefined): string {
-  const ofMachine = () => (existsSync(FLEET_FILE) ? new FleetDirectory(FLEET_FILE).read().data : DEFAULT_DATA);
-  const parent = data ?? (existsSync(DEFAULT_DATA) ? DEFAULT_DATA : ofMachine());
+export function findNodeDirectory(cluster: FoundCluster | undefined): string {
+  const { data, fleet } = requireLocal(cluster);
+  const parent = data ?? new FleetDirectory(fleet!).read().data;
   const found = [parent, path.join(parent, 'node')].find((directory) => readPersistedMachine(directory));
   if (found !== undefined) return path.resolve(found);
   throw new Error(
@@ -52,7 +52,10 @@ async function openSource(source: string): Promise<Readable> {
 }
 
 export async function importImages(sources: readonly string[], { data }: { readonly data?: string }): Promise<void> {
-  const [directory, progress] = [findNodeDirectory(data), new Progress()];
+  // `troupe node` keeps its files below the default directory, which then has no cluster.
+  const ofAgent = existsSync(path.join(DATA_DIRECTORY, 'node')) ? DATA_DIRECTORY : undefined;
+  const directory = findNodeDirectory(findCluster({ data: data ?? ofAgent }, ['workingDirectory', 'fleet']));
+  const progress = new Progress();
   if ((readPersistedMachine(directory)?.runtime ?? 'simulated') === 'simulated')
     return progress.print('Nothing was imported: simulated nodes need no images.');
   for (const source of sources) {

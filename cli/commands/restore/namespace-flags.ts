@@ -1,7 +1,7 @@
 /** The flags of `troupe restore --namespace`, which exclude those that set up a machine. */
 import { type Command, Option } from 'commander';
 import { setSelectedCluster } from '../../../server/process/command-line.js';
-import { clusterArguments, withKubeconfig } from '../../flags/cluster-flags.js';
+import { clusterArguments, VOLUME_PLACES, withKubeconfig } from '../../flags/cluster-flags.js';
 import { chooseKubeconfig } from '../backup/claim-commands.js';
 import type { NamespaceOptions } from '../backup/namespace/restore-namespace.js';
 
@@ -59,11 +59,12 @@ export async function restoreNamespaceOr(command: Command, restoreCluster: () =>
   const all = command.opts<NamespaceOptions & { hostPath?: string }>();
   // The default of --data is for a new machine.
   const given = { ...all, data: isGiven('data') ? all.data : undefined };
-  const options = { ...given, kubeconfig: chooseKubeconfig(given) };
+  const options = { ...given, kubeconfig: chooseKubeconfig(given, VOLUME_PLACES) };
   setSelectedCluster(isGiven('namespace') ? clusterArguments(options) : []);
   if (!isGiven('namespace')) return restoreCluster();
   if (command.args.length > 0)
     throw new Error('a backup file restores only the whole cluster: use --recovery-file with --namespace');
+  (await import('../../cluster/require-cluster.js')).refuseElsewhere(given, VOLUME_PLACES);
   const { hostPath } = options;
   if (hostPath !== undefined)
     return (await import('../backup/host-paths/restore-host-path.js')).restoreHostPath({ ...options, hostPath });

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, realpathSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
 import { renewInstallation, statePath } from '../../../features/backups/cluster/local-cluster.js';
 import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
@@ -11,6 +12,7 @@ import { SystemRandom } from '../../../runtime/process/random.js';
 import { checkStoreFile, replaceLmdbStore } from '../../../runtime/snapshots/lmdb-copy.js';
 import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
 import { generationAt } from '../../../runtime/snapshots/type-ledger.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 import { runsContainers } from '../../../server/flags/runtime-name.js';
 import { takeDown } from '../../../server/lifecycle/down.js';
 import { runningClusters } from '../../../server/lifecycle/running-clusters.js';
@@ -21,6 +23,8 @@ import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import { describeCluster } from '../../cluster/describe-clusters.js';
+import { isLocal } from '../../cluster/require-cluster.js';
 import { listAll } from '../backup/own-cluster.js';
 import { readStartFlags } from '../backup/save-file.js';
 import { NODES, removeNode } from './lost-nodes.js';
@@ -47,7 +51,7 @@ export async function restoreSingleNode(
   options: SingleNodeOptions,
   beforeStart?: (data: string) => void,
 ): Promise<void> {
-  const [data, progress] = [path.resolve(options.data ?? '.troupe'), new Progress()];
+  const [data, progress] = [path.resolve(options.data ?? defaultDirectory()), new Progress()];
   checkStoreFile(store);
   const isBesideOriginal = checkDirectory(data, metadata, options);
   const start = metadata.start ?? readStartFlags(data);
@@ -76,6 +80,16 @@ export async function restoreSingleNode(
   if (aside) progress.print(`The previous store, with its keys and Secrets, is kept as ${displayPath(aside)}.`);
   progress.print(`To start the cluster with the backup's flags, use \`${startLine(data)}\`.`);
   if (options.start !== false) await startRestored(data);
+}
+
+/** Throws if other commands would act on another cluster of this machine, which the user may mean. */
+function defaultDirectory(): string {
+  const found = findCluster({}, ['workingDirectory']);
+  if (!found || found.place === 'workingDirectory' || !isLocal(found)) return DATA_DIRECTORY;
+  const replace = found.data === undefined ? '' : `--data ${shellWord(displayPath(found.data))} to replace its objects, or `;
+  throw new Error(
+    `found ${describeCluster(found)}: add ${replace}--data ${DATA_DIRECTORY} to restore into a new directory; nothing was changed`,
+  );
 }
 
 /** Returns whether the original runs on this machine. */

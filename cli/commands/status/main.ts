@@ -11,10 +11,11 @@ import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fl
 import { findStoreWait } from '../../../fleet/recovery/store-wait.js';
 import { describeStopped, findMachineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
+import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
 import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
 import { hostIn } from '../../../fleet/state/url-host.js';
-import { type RunningFleet, runningFleets } from './running-fleets.js';
+import { type RunningFleet, runningFleets } from '../../../fleet/state/running-fleets.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { readExclusion } from '../../../fleet/state/exclusion.js';
 
@@ -50,7 +51,7 @@ interface StatusOptions {
 
 export async function showStatus({ output, data }: StatusOptions): Promise<void> {
   const wanted = data === undefined ? undefined : path.resolve(data);
-  const running = runningClusters('/proc', [wanted ?? path.resolve('.troupe')]).filter(
+  const running = runningClusters('/proc', [wanted ?? likelyDirectory()]).filter(
     ({ directory }) => wanted === undefined || directory === wanted,
   );
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
@@ -58,6 +59,8 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
   if (output === 'json') stdout.json(clusters);
   else stdout.lines(linesOf(clusters, wanted));
 }
+
+const likelyDirectory = (): string => findCluster({}, ['workingDirectory'])?.data ?? path.resolve(DATA_DIRECTORY);
 
 function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {
   const stopped = clusters.some(({ fleet }) => fleet) ? [] : stoppedFleet(wanted);
@@ -135,7 +138,7 @@ const countNodesWithTimeout = (where: ConnectOptions): Promise<number | undefine
   Promise.race([countNodes(where), pause(answerDeadlineMs, undefined, { ref: false })]);
 
 function describeNoCluster(wanted: string | undefined): string {
-  const directory = wanted ?? path.resolve('.troupe');
+  const directory = wanted ?? likelyDirectory();
   const where = wanted === undefined ? 'on this machine' : `in ${displayPath(wanted)}`;
   const isStopped = existsSync(path.join(directory, 'store'));
   const start = commandLine('up', dataFlag(directory));

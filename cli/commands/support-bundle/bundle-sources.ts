@@ -1,12 +1,15 @@
 /** Decides which cluster a bundle is about, and lists its sources. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { DATA_DIRECTORY, type FoundCluster, findCluster } from '../../../client/find-cluster.js';
 import { dockerHostOf } from '../../../node-agent/containers/docker-address.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { nodeContainerName, readContainerRecord } from '../../../server/node/container/container-record.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { runningCluster } from '../../../server/process/run-file.js';
+import { describeRunningClusters } from '../../cluster/describe-clusters.js';
+import { isLocal, requireLocal } from '../../cluster/require-cluster.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';
 import { clusterSource } from './cluster-sources.js';
 import { directorySource, fleetSources } from './data-sources.js';
@@ -23,7 +26,7 @@ export interface BundleTarget {
   readonly context?: string;
 }
 
-const DEFAULT_DATA = './.troupe';
+const OWN_PLACES: readonly FoundCluster['place'][] = ['flag', 'fleet', 'workingDirectory'];
 const DEFAULT_FLEET_DATA = '/var/lib/troupe-machine';
 
 /** A damaged fleet file must not prevent a bundle. */
@@ -35,13 +38,17 @@ function dataOf(fleet: FleetDirectory): string {
   }
 }
 
-/** Throws if `--fleet` names no file. */
-function selectFleet({ data, fleet }: BundleTarget): FleetDirectory | undefined {
-  const directory = new FleetDirectory(fleet ?? FLEET_FILE);
-  if (fleet !== undefined && !directory.exists) throw new Error(`--fleet: ${fleet} does not exist`);
-  if (fleet !== undefined || !directory.exists) return fleet === undefined ? undefined : directory;
-  const isMeant = data === undefined ? !runningCluster(DEFAULT_DATA) : path.resolve(data) === dataOf(directory);
-  return isMeant ? directory : undefined;
+/**
+ * Finds the cluster whose files are collected. A bundle without one is useful after a failed start, but would mislead
+ * while another cluster runs. Throws then, and if `--fleet` names no file.
+ */
+function findSubject({ data, fleet, kubeconfig, context }: BundleTarget): FoundCluster | undefined {
+  if (fleet !== undefined && !existsSync(fleet)) throw new Error(`--fleet: ${fleet} does not exist`);
+  const prefersFleet = fleet !== undefined || !runningCluster(DATA_DIRECTORY);
+  const found = findCluster({ data, fleet }, prefersFleet ? ['fleet', 'workingDirectory'] : ['workingDirectory']);
+  // The flags may select another cluster than the search.
+  if ((kubeconfig ?? context) !== undefined) return found && OWN_PLACES.includes(found.place) ? found : undefined;
+  return found ?? (describeRunningClusters() === undefined ? undefined : requireLocal(found));
 }
 
 /** A separate process can be killed at the deadline. */
@@ -64,11 +71,13 @@ const nodeContainerSource = (data: string): Source => ({
 
 export function bundleSources(target: BundleTarget, known: KnownSecrets): Source[] {
   const { kubeconfig, context } = target;
-  const fleet = selectFleet(target);
-  const data = fleet ? dataOf(fleet) : path.resolve(target.data ?? DEFAULT_DATA);
+  const found = findSubject(target);
+  const fleet = found?.fleet === undefined ? undefined : new FleetDirectory(found.fleet);
+  const data = fleet ? dataOf(fleet) : (found?.data ?? path.resolve(DATA_DIRECTORY));
   const machine = readPersistedMachine(fleet ? path.join(data, 'node') : data);
   const local = fleet ? ['--fleet', fleet.file] : ['--data', data];
-  const isRemote = (kubeconfig ?? context) !== undefined && !fleet && target.data === undefined;
+  const isNamed = (kubeconfig ?? context) !== undefined && !fleet && target.data === undefined;
+  const isRemote = isNamed || (found !== undefined && !isLocal(found));
   const hasEngine = (machine?.runtime ?? 'docker') === 'docker';
   return [
     ...machineSources([...(fleet ? ['troupe-machine'] : []), ...(hasEngine ? ['docker'] : [])]),

@@ -1,7 +1,7 @@
 /** Defines `troupe volume`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { withCluster } from '../../flags/cluster-flags.js';
+import { deletingData, VOLUME_PLACES, withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { timeoutOption } from '../addon/addon-command.js';
 import { atOption, snapshotOption, withClusterOrFleet } from '../backup/claim-commands.js';
@@ -36,7 +36,7 @@ export function addVolume(program: Command): void {
     .addOption(timeoutOption().default(60_000, '1m'))
     .addHelpText('after', examples('volume undelete', ['shop/data', 'shop/data --from-deleted-namespace']))
     .action(async (claim, options) => (await import('./undelete.js')).undelete(claim, options));
-  withDeletedClaim(volume.command('purge'))
+  withDeletedClaim(deletingData(volume.command('purge'), ['KUBECONFIG', 'workingDirectory']))
     .description('Erase a deleted volume now; for administrators')
     .option('--yes', 'Do not ask for confirmation')
     .addHelpText('after', examples('volume purge', ['shop/data']))
@@ -45,7 +45,7 @@ export function addVolume(program: Command): void {
 }
 
 function addTransfers(volume: Command): void {
-  withClusterOrFleet(volume.command('restore'))
+  withClusterOrFleet(deletingData(volume.command('restore'), VOLUME_PLACES))
     .description("Replace a claim's data with its backup and restart its pods, or create a deleted claim again")
     .argument('<claims...>', 'Claims of one namespace, as NAMESPACE/CLAIM')
     .addOption(atOption())

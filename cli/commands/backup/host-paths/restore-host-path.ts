@@ -1,7 +1,8 @@
 /** `troupe restore --namespace --host-path`: restores one host path on this machine, while the cluster runs. */
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { hasEmbeddedStore, type LocalCluster } from '../../../../features/backups/cluster/local-cluster.js';
+import { findCluster } from '../../../../client/find-cluster.js';
+import type { LocalCluster } from '../../../../features/backups/cluster/local-cluster.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 import { isOfMachine, overlaps, recordNameOf } from '../../../../schemas/backups/host-paths.js';
 import { findSnapshot, type VolumeSnapshot } from '../../../../schemas/backups/volume-backup.js';
@@ -14,7 +15,7 @@ import { stderr, stdout } from '../../../../server/process/terminal.js';
 import { withClient } from '../../addon/addon-client.js';
 import { listItems } from '../list-items.js';
 import { backupsOfNamespace, type OpenTarget, openTarget, recordsIn, type TargetOptions } from '../open-target.js';
-import { findOwnCluster } from '../own-cluster.js';
+import { findOwnCluster, toOwnCluster } from '../own-cluster.js';
 import { readBackups } from '../read-backups.js';
 import { findOwnNodeName } from '../own-node.js';
 import { Holds } from './holds.js';
@@ -30,7 +31,7 @@ interface OneHostPathOptions extends TargetOptions, HostPathOptions {
 
 export async function restoreHostPath(options: OneHostPathOptions): Promise<void> {
   const place = { namespace: options.namespace, path: path.resolve(options.hostPath) };
-  const cluster = findCluster(options);
+  const cluster = findLocalCluster(options);
   const holds = cluster && new Holds(cluster);
   const before = holds?.list().find((one) => one.namespace === place.namespace && one.path === place.path);
   if (options.asIs) {
@@ -59,23 +60,21 @@ export async function restoreHostPath(options: OneHostPathOptions): Promise<void
   });
 }
 
-/** Also finds the data directory of `troupe up` by its kubeconfig. A worker has none. */
-export function findCluster(
+/** A copy of a kubeconfig does not lead to its cluster's directory. A worker has none. */
+export function findLocalCluster(
   options: Pick<OneHostPathOptions, 'fleet' | 'data' | 'kubeconfig'>,
 ): LocalCluster | undefined {
-  const kubeconfig = options.kubeconfig ?? (options.data === undefined ? process.env['KUBECONFIG'] : undefined);
-  const data = kubeconfig && path.dirname(path.resolve(kubeconfig));
-  if (data && hasEmbeddedStore(data)) return { data };
+  const found = findCluster(options);
   try {
-    return findOwnCluster(options);
+    return (found && toOwnCluster(found)) ?? findOwnCluster(options);
   } catch {
     return undefined;
   }
 }
 
 /** The name of this machine's node, if it is one. */
-export async function findLocalNode(options: Parameters<typeof findCluster>[0]): Promise<string> {
-  const [cluster, fleet] = [findCluster(options), new FleetDirectory(options.fleet)];
+export async function findLocalNode(options: Parameters<typeof findLocalCluster>[0]): Promise<string> {
+  const [cluster, fleet] = [findLocalCluster(options), new FleetDirectory(options.fleet)];
   if (cluster) return findOwnNodeName(cluster);
   return fleet.exists ? fleet.read().machine : machineName();
 }

@@ -28,7 +28,7 @@ import { sourceOf } from '../read-inventory.js';
 import { checkContents, describeContents } from '../backup-contents.js';
 import { type HostPathOptions, HostPathRestorer } from '../host-paths/host-path-restorer.js';
 import { Holds } from '../host-paths/holds.js';
-import { findCluster, findLocalNode } from '../host-paths/restore-host-path.js';
+import { findLocalCluster, findLocalNode } from '../host-paths/restore-host-path.js';
 import { copyObjects, type Remarks } from './copied-objects.js';
 import { ObjectWriter } from './object-writer.js';
 import { RestoredClaims } from './restored-claims.js';
@@ -83,7 +83,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       remarks,
     );
     const items = await checkContents(sourceOf(objects, target.id), target);
-    const cluster = findCluster(options);
+    const cluster = findLocalCluster(options);
     const restorer = new HostPathRestorer(target, options, cluster?.data);
     const hostPaths = new RestoredHostPaths(
       client,

@@ -1,10 +1,10 @@
 /** Finds the fleets that have a `troupe run` process on this machine. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import type { Fleet } from '../../../schemas/fleet/machines.js';
-import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import { runningCluster } from '../../../server/process/run-file.js';
-import { troupeProcesses } from '../../../server/lifecycle/running-clusters.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
+import { FleetDirectory } from './fleet-directory.js';
+import { runningCluster } from '../../server/process/run-file.js';
+import { troupeProcesses } from '../../server/lifecycle/running-clusters.js';
 
 export interface RunningFleet {
   readonly directory: FleetDirectory;

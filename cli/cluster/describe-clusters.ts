@@ -1,0 +1,58 @@
+/** Names clusters in the messages of commands that found none, or not the right one. */
+import { accessSync, constants } from 'node:fs';
+import path from 'node:path';
+import { DATA_DIRECTORY, type FoundCluster } from '../../client/find-cluster.js';
+import { runningFleets } from '../../fleet/state/running-fleets.js';
+import { FLEET_FILE } from '../../schemas/fleet/machines.js';
+import { runningClusters } from '../../server/lifecycle/running-clusters.js';
+import { commandLine, displayPath } from '../../server/process/command-line.js';
+
+/** More would not fit in a line that anyone reads. */
+const LISTED_MAX = 8;
+
+export function describeCluster({ kubeconfigs, data, fleet }: FoundCluster): string {
+  if (data !== undefined) return `the cluster in ${displayPath(data)}`;
+  if (fleet !== undefined) return `this machine's fleet (${fleet})`;
+  return `the cluster of the kubeconfig ${kubeconfigs.join(path.delimiter)}`;
+}
+
+/** Returns a sentence without a period, or undefined if no cluster runs on this machine. */
+export function describeRunningClusters(): string | undefined {
+  const names = [
+    ...runningClusters('/proc', [path.resolve(DATA_DIRECTORY)]).map(({ directory }) => displayPath(directory)),
+    ...runningFleets(FLEET_FILE).map(({ fleet }) => `${fleet.data} (fleet ${fleet.cluster})`),
+  ];
+  if (names.length === 0) return undefined;
+  const rest = names.length - LISTED_MAX;
+  return `Running on this machine: ${names.slice(0, LISTED_MAX).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+}
+
+export function withRunningClusters(message: string): string {
+  const running = describeRunningClusters();
+  return running === undefined ? message : `${message}. ${running}`;
+}
+
+/** Continues "no cluster found:". */
+export function adviseOnMissingCluster(): string {
+  const running = describeRunningClusters();
+  return running === undefined
+    ? `start one with \`${commandLine('up')}\`, or select one with --data DIR or KUBECONFIG`
+    : `change to its project's directory, or select it with --data DIR or KUBECONFIG. ${running}`;
+}
+
+export function adviseOnMissingKubeconfig(found: FoundCluster | undefined): string {
+  if (found?.fleet !== undefined)
+    return 'only control-plane nodes have one, so run this command there, or set KUBECONFIG';
+  if (found?.data !== undefined && isForbidden(found.data))
+    return `this user cannot read ${displayPath(found.data)}, so run this command as its owner, or set KUBECONFIG`;
+  return adviseOnMissingCluster();
+}
+
+function isForbidden(directory: string): boolean {
+  try {
+    accessSync(directory, constants.X_OK);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EACCES';
+  }
+}

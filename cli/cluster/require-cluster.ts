@@ -1,0 +1,43 @@
+/** Refuses a cluster on which a command cannot or must not act. Each function throws one line that names it. */
+import { existsSync } from 'node:fs';
+import { type ClusterFlags, type FoundCluster, findCluster, type Place } from '../../client/find-cluster.js';
+import { shellWord } from '../../schemas/text/shell-word.js';
+import { commandLine, displayPath } from '../../server/process/command-line.js';
+import { adviseOnMissingCluster, describeCluster, withRunningClusters } from './describe-clusters.js';
+
+/** Whether the cluster's files are on this machine. */
+export const isLocal = ({ data, fleet }: FoundCluster): boolean => (data ?? fleet) !== undefined;
+
+/** For a command that needs the cluster's files, and not only its API. */
+export function requireLocal(found: FoundCluster | undefined): FoundCluster {
+  if (!found) throw new Error(`no cluster found: ${adviseOnMissingCluster()}`);
+  if (isLocal(found)) return found;
+  if (!found.kubeconfigs.some((file) => existsSync(file)))
+    throw new Error(`kubeconfig ${found.kubeconfigs.join(', ')} not found: ${adviseOnMissingCluster()}`);
+  const fix = "run it on the cluster's machine, with --data DIR or without KUBECONFIG";
+  throw new Error(withRunningClusters(`found ${describeCluster(found)}, but this command needs its files: ${fix}`));
+}
+
+/** For a command that deletes or replaces data. Only a flag, or one of the `places`, may have selected the cluster. */
+export function refuseElsewhere(flags: ClusterFlags, places: readonly Place[]): void {
+  const found = findCluster(flags, places);
+  if (!found || found.place === 'flag' || places.includes(found.place)) return;
+  const flag =
+    found.data === undefined
+      ? `--kubeconfig ${shellWord(found.kubeconfigs[0]!)}`
+      : `--data ${shellWord(displayPath(found.data))}`;
+  throw new Error(
+    `found ${describeCluster(found)}, but this command deletes data, so you must name the cluster: add ${flag}; nothing was changed`,
+  );
+}
+
+/** For a command that applies only to a fleet. `instead` tells the user of `troupe up` what to do. */
+export function requireFleet(flags: ClusterFlags, instead?: string): void {
+  if (findCluster({ data: flags.data, fleet: flags.fleet }, ['fleet'])?.fleet !== undefined) return;
+  const found = findCluster(flags);
+  if (!found)
+    throw new Error(withRunningClusters(`no cluster found: this command needs a fleet, which \`${commandLine('init')}\` creates`));
+  const convert = (data: string): string => `convert it with \`${commandLine('init', ['--from', displayPath(data)])}\``;
+  const fix = found.data === undefined ? 'run it on one of its machines' : (instead ?? convert(found.data));
+  throw new Error(`found ${describeCluster(found)}, but this command needs a fleet on this machine: ${fix}`);
+}

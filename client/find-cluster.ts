@@ -1,0 +1,119 @@
+/** Finds the cluster on which a command acts. It only reads files, so the cluster may be stopped. */
+import { existsSync, lstatSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { tryReadJson } from '../runtime/process/try-read.js';
+import { FLEET_FILE, type Fleet } from '../schemas/fleet/machines.js';
+
+export interface ClusterFlags {
+  readonly kubeconfig?: string | undefined;
+  readonly data?: string | undefined;
+  /** The default, `FLEET_FILE`, selects nothing. */
+  readonly fleet?: string | undefined;
+}
+
+/** `controlPlane` is this machine's fleet only if the machine has its kubeconfig, which a worker lacks. */
+export type Place = 'KUBECONFIG' | 'workingDirectory' | 'parentDirectory' | 'controlPlane' | 'fleet';
+
+/** A cluster with neither `data` nor `fleet` can be reached only through its API. */
+interface Cluster {
+  /** They may be missing. */
+  readonly kubeconfigs: readonly string[];
+  /** The absolute data directory of `troupe up`, or any other directory that `--data` names. */
+  readonly data?: string;
+  /** The fleet file. */
+  readonly fleet?: string;
+}
+
+export interface FoundCluster extends Cluster {
+  readonly place: Place | 'flag';
+}
+
+export const DATA_DIRECTORY = '.troupe';
+const KUBECONFIG_FILE = 'admin.kubeconfig';
+const ORDER: readonly Place[] = ['KUBECONFIG', 'workingDirectory', 'parentDirectory', 'fleet'];
+
+/**
+ * Returns the first of: the cluster that a flag names, that of KUBECONFIG, the nearest `.troupe` upwards, and this
+ * machine's fleet. `first` lists the places in which a released version of the command looked. They precede the others,
+ * so that the command still finds the same cluster.
+ */
+export function findCluster(flags: ClusterFlags, first: readonly Place[] = []): FoundCluster | undefined {
+  const named = findByFlags(flags);
+  if (named) return { ...named, place: 'flag' };
+  for (const place of [...first, ...ORDER]) {
+    const cluster = findIn(place);
+    if (cluster) return { ...cluster, place };
+  }
+  return undefined;
+}
+
+function findByFlags({ kubeconfig, data, fleet = FLEET_FILE }: ClusterFlags): Cluster | undefined {
+  if (kubeconfig !== undefined) return ofKubeconfigs([kubeconfig], fleet);
+  if (data === undefined) return fleet === FLEET_FILE ? undefined : ofFleet(fleet);
+  return tryReadJson<Fleet>(fleet)?.data === path.resolve(data) ? ofFleet(fleet) : ofData(data);
+}
+
+function findIn(place: Place): Cluster | undefined {
+  switch (place) {
+    case 'KUBECONFIG': {
+      const files = (process.env['KUBECONFIG'] ?? '').split(path.delimiter).filter(Boolean);
+      return files.length > 0 ? ofKubeconfigs(files, FLEET_FILE) : undefined;
+    }
+    case 'workingDirectory':
+      return holdsCluster(DATA_DIRECTORY) ? ofData(DATA_DIRECTORY) : undefined;
+    case 'parentDirectory':
+      return findAbove();
+    case 'controlPlane':
+      return existsSync(kubeconfigIn(path.dirname(FLEET_FILE))) ? ofFleet(FLEET_FILE) : undefined;
+    case 'fleet':
+      return existsSync(FLEET_FILE) ? ofFleet(FLEET_FILE) : undefined;
+  }
+}
+
+const kubeconfigIn = (directory: string): string => path.join(directory, KUBECONFIG_FILE);
+
+const ofData = (data: string): Cluster => ({ kubeconfigs: [kubeconfigIn(data)], data: path.resolve(data) });
+
+const ofFleet = (fleet: string): Cluster => ({ kubeconfigs: [kubeconfigIn(path.dirname(path.resolve(fleet)))], fleet });
+
+/** The first file sets the current context. If it is a cluster's own file and not a copy, the cluster is beside it. */
+function ofKubeconfigs(kubeconfigs: readonly string[], fleet: string): Cluster {
+  const file = path.resolve(kubeconfigs.find((name) => existsSync(name)) ?? kubeconfigs[0]!);
+  const directory = path.dirname(file);
+  if (path.basename(file) !== KUBECONFIG_FILE) return { kubeconfigs };
+  if (directory === path.dirname(path.resolve(fleet)) && existsSync(fleet)) return { kubeconfigs, fleet };
+  return existsSync(path.join(directory, 'cluster-id')) ? { kubeconfigs, data: directory } : { kubeconfigs };
+}
+
+function findAbove(): Cluster | undefined {
+  const candidates = parentDirectories().map((parent) => path.join(parent, DATA_DIRECTORY));
+  const data = candidates.find((candidate) => holdsCluster(candidate) && isTrusted(candidate));
+  return data === undefined ? undefined : ofData(data);
+}
+
+/** The nearest comes first. A working directory that was deleted has none. */
+function parentDirectories(): string[] {
+  try {
+    const names = process.cwd().split(path.sep).filter(Boolean);
+    return names.map((_, count) => path.join(path.sep, ...names.slice(0, count))).toReversed();
+  } catch {
+    return [];
+  }
+}
+
+/** A directory that this user cannot enter counts too, so that a command does not pass it and use another cluster. */
+function holdsCluster(directory: string): boolean {
+  if (!existsSync(directory)) return false;
+  try {
+    const names = [KUBECONFIG_FILE, 'cluster-id', 'run.json'];
+    return names.some((name) => statSync(path.join(directory, name), { throwIfNoEntry: false }));
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EACCES';
+  }
+}
+
+/** Anyone can create /tmp/.troupe, and a kubeconfig can run programs. */
+function isTrusted(directory: string): boolean {
+  const owners = [0, process.geteuid?.(), Number(process.env['SUDO_UID'])];
+  return [lstatSync(directory), statSync(directory)].every(({ uid }) => owners.includes(uid));
+}
