@@ -36,7 +36,9 @@ export function requireFleet(flags: ClusterFlags, instead?: string): void {
   if (findCluster({ data: flags.data, fleet: flags.fleet }, ['fleet'])?.fleet !== undefined) return;
   const found = findCluster(flags);
   if (!found)
-    throw new Error(withRunningClusters(`no cluster found: this command needs a fleet, which \`${commandLine('init')}\` creates`));
+    throw new Error(
+      withRunningClusters(`no cluster found: this command needs a fleet, which \`${commandLine('init')}\` creates`),
+    );
   const convert = (data: string): string => `convert it with \`${commandLine('init', ['--from', displayPath(data)])}\``;
   const fix = found.data === undefined ? 'run it on one of its machines' : (instead ?? convert(found.data));
   throw new Error(`found ${describeCluster(found)}, but this command needs a fleet on this machine: ${fix}`);

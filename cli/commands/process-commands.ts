@@ -4,7 +4,9 @@ import type { Command } from 'commander';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 
 export function addUp(program: Command): void {
-  defineUp(program).hook('preAction', warnOfSecondCluster).action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
+  defineUp(program)
+    .hook('preAction', warnOfSecondCluster)
+    .action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
 }
 
 /** Only a start that creates the default directory loads the search. */

@@ -34,7 +34,9 @@ export const withDataFlag = (command: Command): Command =>
 
 /** Adds the flags of `ConnectOptions`. */
 export const withCluster = (command: Command): Command =>
-  withDataFlag(withKubeconfig(command, 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)'));
+  withDataFlag(
+    withKubeconfig(command, 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)'),
+  );
 
 /** Makes a command that deletes or replaces stored data refuse a cluster that is neither named nor in these places. */
 export const deletingData = (command: Command, places: readonly Place[]): Command =>

@@ -35,7 +35,11 @@ export const asMachine = ({ metadata }: Node): MachineRecord => ({
 });
 
 /** Like `getMachine`, but also works if the cluster is not a fleet. */
-export async function getMachineOrNode(name: string, records: FleetRecords, client: ClusterClient): Promise<MachineRecord> {
+export async function getMachineOrNode(
+  name: string,
+  records: FleetRecords,
+  client: ClusterClient,
+): Promise<MachineRecord> {
   const machine = await records.read<MachineRecord>(machineSecretName(name));
   if (machine) return machine.value;
   if ((await records.machines()).value.length > 0) return getMachine(name, records);

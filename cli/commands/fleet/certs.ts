@@ -40,7 +40,8 @@ export async function certs(options: CertsOptions): Promise<void> {
 
 /** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
 async function collectCertificates(options: CertsOptions): Promise<readonly ObservedCertificate[]> {
-  const file = (options.kubeconfig ?? options.context) === undefined ? findCluster(options, ['fleet'])?.fleet : undefined;
+  const file =
+    (options.kubeconfig ?? options.context) === undefined ? findCluster(options, ['fleet'])?.fleet : undefined;
   if (file === undefined) return collectApiCertificates(options);
   const directory = new FleetDirectory(file);
   const fleet = directory.read();

@@ -145,8 +145,10 @@ function addUpgrade(program: Command): void {
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
       if (step === 'status') return (await import('./upgrade-status.js')).upgradeStatus(options);
-      const instead = step === 'finish' ? WITHOUT_FLEET : `install the other version, and run \`${commandLine('restart')}\``;
-      if (options.store === undefined) (await import('../../cluster/require-cluster.js')).requireFleet(options, instead);
+      const instead =
+        step === 'finish' ? WITHOUT_FLEET : `install the other version, and run \`${commandLine('restart')}\``;
+      if (options.store === undefined)
+        (await import('../../cluster/require-cluster.js')).requireFleet(options, instead);
       if (step === 'finish')
         return printResult((await import('../../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options));
       return (await import('../../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);

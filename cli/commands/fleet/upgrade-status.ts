@@ -24,8 +24,16 @@ async function listApiVersions(data: string | undefined): Promise<void> {
     client.get<{ gitVersion: string }>('/version'),
     client.get<{ items: readonly Node[] }>('/api/v1/nodes'),
   ]).finally(() => client.close());
-  const rows = items.map(({ metadata, status }) => ['node', metadata.name, troupeVersionIn(status?.nodeInfo?.kubeletVersion)]);
-  const table = columnsOf([['PROCESS', 'NAME', 'VERSION'], ['API', client.server, troupeVersionIn(gitVersion)], ...rows]);
+  const rows = items.map(({ metadata, status }) => [
+    'node',
+    metadata.name,
+    troupeVersionIn(status?.nodeInfo?.kubeletVersion),
+  ]);
+  const table = columnsOf([
+    ['PROCESS', 'NAME', 'VERSION'],
+    ['API', client.server, troupeVersionIn(gitVersion)],
+    ...rows,
+  ]);
   stdout.lines([...table, '', `This command has version ${release.version}.`]);
 }
 

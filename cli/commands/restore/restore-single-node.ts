@@ -86,7 +86,8 @@ export async function restoreSingleNode(
 function defaultDirectory(): string {
   const found = findCluster({}, ['workingDirectory']);
   if (!found || found.place === 'workingDirectory' || !isLocal(found)) return DATA_DIRECTORY;
-  const replace = found.data === undefined ? '' : `--data ${shellWord(displayPath(found.data))} to replace its objects, or `;
+  const replace =
+    found.data === undefined ? '' : `--data ${shellWord(displayPath(found.data))} to replace its objects, or `;
   throw new Error(
     `found ${describeCluster(found)}: add ${replace}--data ${DATA_DIRECTORY} to restore into a new directory; nothing was changed`,
   );

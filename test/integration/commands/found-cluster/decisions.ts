@@ -175,14 +175,27 @@ export const decisions: readonly Decision[] = [
   { first: ['here', 'fleet'], succeeds: 'ifNoneRuns', lines: ['support-bundle OUTPUT'] },
   { first: ['here'], accepts: ['up'], succeeds: 'ifNoneRuns', lines: ['down'] },
   { first: ['here'], accepts: ['up'], succeeds: 'ifNoneRuns', deletesData: true, lines: ['down --purge --yes'] },
-  { first: ['fleet'], accepts: ['fleet'], succeeds: 'ifNoneRuns', shows: 'name', special: 'resets', lines: ['reset --dry-run'] },
+  {
+    first: ['fleet'],
+    accepts: ['fleet'],
+    succeeds: 'ifNoneRuns',
+    shows: 'name',
+    special: 'resets',
+    lines: ['reset --dry-run'],
+  },
   { first: ['here'], special: 'restores', lines: ['restore BACKUP --dry-run'] },
   { special: 'lists', lines: ['status'] },
   // These flags contradict each other, so it ends before it starts anything.
   { special: 'creates', lines: ['up --demo --no-controllers'] },
   {
     special: 'usesNone',
-    lines: ['completion bash', 'monitoring export OUTPUT', 'rights --out OUTPUT', 'stack convert -c COMPOSE shop', 'version'],
+    lines: [
+      'completion bash',
+      'monitoring export OUTPUT',
+      'rights --out OUTPUT',
+      'stack convert -c COMPOSE shop',
+      'version',
+    ],
   },
 ];
 

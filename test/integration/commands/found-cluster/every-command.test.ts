@@ -44,11 +44,18 @@ test('every command has a decision about the cluster that it finds', async (t) =
   t.deepEqual([...new Set([...lines.map(commandOf), ...notRun])].sort(), commands.sort());
 });
 
-asRoot(`in every situation, each command acts on the cluster that it must find, or fails and says why${skipped}`, async (t) => {
-  const script = [process.execPath, path.join(import.meta.dirname, 'run-everywhere.js')];
-  const options = { env: { PATH: process.env['PATH'] }, timeout: deadlineFor(600_000), maxBuffer: 2 ** 26 };
-  const { stdout } = await promisify(execFile)('unshare', [...NAMESPACES, 'sh', '-ec', ISOLATION, 'sh', ...script], options);
-  const { runs, failures } = JSON.parse(stdout) as Report;
-  t.is(runs, lines.length * situations.length);
-  t.deepEqual(failures.slice(0, 20), [], `${failures.length} runs failed`);
-});
+asRoot(
+  `in every situation, each command acts on the cluster that it must find, or fails and says why${skipped}`,
+  async (t) => {
+    const script = [process.execPath, path.join(import.meta.dirname, 'run-everywhere.js')];
+    const options = { env: { PATH: process.env['PATH'] }, timeout: deadlineFor(600_000), maxBuffer: 2 ** 26 };
+    const { stdout } = await promisify(execFile)(
+      'unshare',
+      [...NAMESPACES, 'sh', '-ec', ISOLATION, 'sh', ...script],
+      options,
+    );
+    const { runs, failures } = JSON.parse(stdout) as Report;
+    t.is(runs, lines.length * situations.length);
+    t.deepEqual(failures.slice(0, 20), [], `${failures.length} runs failed`);
+  },
+);

@@ -29,7 +29,11 @@ const MACHINES: readonly Situation['clusters'][] = [[], ['up'], ['fleet'], ['up'
 
 export const situations: readonly Situation[] = MACHINES.flatMap((clusters) =>
   (['project', 'below', 'elsewhere'] as const).flatMap((directory) =>
-    ([undefined, clusters[0] ?? 'missing', 'remote'] as const).map((kubeconfig) => ({ clusters, directory, kubeconfig })),
+    ([undefined, clusters[0] ?? 'missing', 'remote'] as const).map((kubeconfig) => ({
+      clusters,
+      directory,
+      kubeconfig,
+    })),
   ),
 );
 

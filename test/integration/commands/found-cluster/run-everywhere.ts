@@ -58,7 +58,8 @@ async function observe(line: string, situation: Situation): Promise<Observed> {
 
 function matches(observed: Observed, expected: Outcome, decision: Decision, { clusters }: Situation): boolean {
   const { code, output, touched } = observed;
-  const names = (wanted: readonly ClusterName[]): boolean => wanted.every((one) => machine.namesIn(output).includes(one));
+  const names = (wanted: readonly ClusterName[]): boolean =>
+    wanted.every((one) => machine.namesIn(output).includes(one));
   switch (expected.kind) {
     case 'acts':
       return touched.length > 0 ? touched.join() === expected.on : showsWorkOn(expected.on, output, decision);
