@@ -8,11 +8,14 @@ import { adviseOnMissingCluster, describeCluster, withRunningClusters } from './
 /** Whether the cluster's files are on this machine. */
 export const isLocal = ({ data, fleet }: FoundCluster): boolean => (data ?? fleet) !== undefined;
 
+const isMissing = (found: FoundCluster): boolean =>
+  !isLocal(found) && !found.kubeconfigs.some((file) => existsSync(file));
+
 /** For a command that needs the cluster's files, and not only its API. */
 export function requireLocal(found: FoundCluster | undefined): FoundCluster {
   if (!found) throw new Error(`no cluster found: ${adviseOnMissingCluster()}`);
   if (isLocal(found)) return found;
-  if (!found.kubeconfigs.some((file) => existsSync(file)))
+  if (isMissing(found))
     throw new Error(`kubeconfig ${found.kubeconfigs.join(', ')} not found: ${adviseOnMissingCluster()}`);
   const fix = "run it on the cluster's machine, with --data DIR or without KUBECONFIG";
   throw new Error(withRunningClusters(`found ${describeCluster(found)}, but this command needs its files: ${fix}`));
@@ -35,7 +38,7 @@ export function refuseElsewhere(flags: ClusterFlags, places: readonly Place[]): 
 export function requireFleet(flags: ClusterFlags, instead?: string): void {
   if (findCluster({ data: flags.data, fleet: flags.fleet }, ['fleet'])?.fleet !== undefined) return;
   const found = findCluster(flags);
-  if (!found)
+  if (!found || isMissing(found))
     throw new Error(
       withRunningClusters(`no cluster found: this command needs a fleet, which \`${commandLine('init')}\` creates`),
     );

@@ -35,11 +35,13 @@ function write(file: string, content: object | string, mode = 0o600): string {
   return file;
 }
 
-function writeKubeconfig(name: ClusterName): void {
+function writeKubeconfig(name: ClusterName, token: string): void {
+  const cluster = { server: `http://127.0.0.1:${PORTS[name]}`, 'insecure-skip-tls-verify': true };
   write(KUBECONFIGS[name], {
     'current-context': 'a',
-    contexts: [{ name: 'a', context: { cluster: 'a' } }],
-    clusters: [{ name: 'a', cluster: { server: `http://127.0.0.1:${PORTS[name]}` } }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+    clusters: [{ name: 'a', cluster }],
+    users: [{ name: 'a', user: { token } }],
   });
 }
 
@@ -54,14 +56,15 @@ function startStandIn(command: string, runDirectory: string): ChildProcess {
 export class Machine {
   /** The values of the words in capitals in a decision's lines. */
   readonly inputs: Readonly<Record<string, string>>;
-  /** Called for each request. */
+  /** Called for each request of the current command. */
   onRequest: (cluster: ClusterName) => void = () => {};
   #processes: ChildProcess[] = [];
   #clusters: Situation['clusters'] = [];
+  /** It is the kubeconfigs' token, because a command that has failed may still have requests under way. */
+  #run = 0;
 
   constructor() {
     for (const directory of Object.values(DIRECTORIES)) mkdirSync(directory, { recursive: true });
-    writeKubeconfig('remote');
     execFileSync('tar', ['-xzf', path.join(directoryOf('5b83b8b'), 'embedded.tar.gz'), '-C', '/run']);
     execFileSync('tar', ['-czf', '/run/backup', '-C', '/run/data', 'cluster-id', 'store/data.mdb']);
     const examples = path.join(root, 'deploy', 'examples');
@@ -81,8 +84,8 @@ export class Machine {
 
   async listen(): Promise<void> {
     for (const [name, port] of Object.entries(PORTS)) {
-      const server = createServer((_, response) => {
-        this.onRequest(name as ClusterName);
+      const server = createServer(({ headers }, response) => {
+        if (headers.authorization === `Bearer ${this.#run}`) this.onRequest(name as ClusterName);
         response.writeHead(400, { 'content-type': 'application/json' });
         response.end(JSON.stringify({ kind: 'Status', code: 400, reason: 'BadRequest', message: 'recorded' }));
       });
@@ -93,6 +96,8 @@ export class Machine {
   /** Also repairs what the last command did. */
   enter({ clusters, directory, kubeconfig }: Situation): void {
     if (clusters !== this.#clusters || this.stoppedClusters().length > 0) this.#start(clusters);
+    this.#run++;
+    for (const name of [...clusters, 'remote'] as const) writeKubeconfig(name, String(this.#run));
     rmSync(OUTPUT, { recursive: true, force: true });
     process.chdir(DIRECTORIES[directory]);
     if (kubeconfig) process.env['KUBECONFIG'] = KUBECONFIGS[kubeconfig];
@@ -124,7 +129,6 @@ export class Machine {
 }
 
 function startSingleNode(): ChildProcess {
-  writeKubeconfig('up');
   write(`${DATA}/cluster-id`, readFileSync('/run/data/cluster-id', 'utf8'));
   write(`${DATA}/machine.json`, { runtime: 'simulated' });
   mkdirSync(`${DATA}/store`);
@@ -136,7 +140,6 @@ function startSingleNode(): ChildProcess {
 function startFleet(): ChildProcess {
   const own = { name: 'fleet-m1', address: '127.0.0.1' };
   const names = { cluster: 'troupe', clusterId: 'id', machine: own.name, data: FLEET_DATA };
-  writeKubeconfig('fleet');
   write(FLEET_FILE, { format: 1, ...names, ports: { api: PORTS.fleet }, controlMachines: [own] });
   write(`${FLEET_DIRECTORY}/made.json`, { packages: [], users: [], folders: [FLEET_DATA], units: [] });
   write(`${FLEET_DATA}/node/machine.json`, { runtime: 'docker' });

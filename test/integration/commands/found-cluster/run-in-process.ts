@@ -14,6 +14,11 @@ const programs = new Map<string, Command>();
 /** Thrown in place of `process.exit`. */
 class Exit extends Error {}
 
+// Some commands exit from a callback, after their action has ended.
+process.on('uncaughtException', (error) => {
+  if (!(error instanceof Exit)) throw error;
+});
+
 async function dispatch([word = '', ...rest]: readonly string[]): Promise<void> {
   if (word === 'k') process.exitCode = await k(rest);
   else if (word === 'helm') await runHelm(rest);
@@ -37,7 +42,7 @@ export async function runInProcess(words: readonly string[]): Promise<Result> {
   process.removeAllListeners('SIGTERM').removeAllListeners('SIGINT');
   process.exitCode = 0;
   process.exit = (code) => {
-    process.exitCode = code;
+    process.exitCode = code ?? process.exitCode;
     throw new Exit();
   };
   process.execve = (_file, _args, env) => {
