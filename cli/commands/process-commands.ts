@@ -6,7 +6,9 @@ import { defineGateway, defineHost, defineNode, defineUp } from '../../server/fl
 export function addUp(program: Command): void {
   defineUp(program)
     .hook('preAction', warnOfSecondCluster)
-    .action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
+    .action(async (options) =>
+      (await import('./up/up.js')).up({ ...options, args: program.args, typedArgs: process.argv.slice(2) }),
+    );
 }
 
 /** Only a start that creates the default directory loads the search. */
