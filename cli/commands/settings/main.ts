@@ -1,11 +1,11 @@
 /** Passes `troupe settings` and `troupe restart` to the code for the kind of cluster that they find. */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
+import { findCluster, type Place } from '../../../client/find-cluster.js';
 import type { ChangeOptions } from '../../../fleet/settings/change-settings.js';
 import { excludedFlags } from '../../../fleet/settings/setting-flags.js';
-import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { displayPath } from '../../../server/process/command-line.js';
+import { withRunningClusters } from '../../cluster/describe-clusters.js';
+import { requireLocal } from '../../cluster/require-cluster.js';
 
 interface Options extends ChangeOptions {
   readonly data?: string;
@@ -13,12 +13,16 @@ interface Options extends ChangeOptions {
 }
 
 /** Returns the data directory of a cluster of `troupe up`, or undefined for the fleet. */
-function findDataDirectory({ data, fleet }: Options): string | undefined {
-  if (data === undefined && (fleet !== FLEET_FILE || existsSync(fleet))) return undefined;
-  const directory = path.resolve(data ?? '.troupe');
-  if (knownClusterId(directory) !== undefined) return directory;
-  if (data === undefined) return undefined;
-  throw new Error(`no cluster found in ${displayPath(directory)}`);
+function findDataDirectory(
+  options: Options,
+  first: readonly Place[] = ['fleet', 'workingDirectory'],
+): string | undefined {
+  // In a fleet, --kubeconfig only provides credentials.
+  if (findCluster({ data: options.data, fleet: options.fleet }, first)?.fleet !== undefined) return undefined;
+  const { data } = requireLocal(findCluster(options, first));
+  if (options.context !== undefined) throw new Error('--context applies only to a fleet: use --data DIR');
+  if (data === undefined || knownClusterId(data) !== undefined) return data;
+  throw new Error(withRunningClusters(`no cluster found in ${displayPath(data)}`));
 }
 
 export async function list(options: Options): Promise<void> {
@@ -48,7 +52,7 @@ export async function unset(names: readonly string[], options: Options): Promise
 }
 
 export async function restart(options: Options): Promise<void> {
-  const data = findDataDirectory(options);
+  const data = findDataDirectory(options, ['workingDirectory']);
   if (data === undefined)
     return (await import('../../../fleet/maintenance/planned-restart.js')).restartFleetMachine(options);
   return (await import('./restart-single-node.js')).restartSingleNode(data);

@@ -143,5 +143,7 @@ function startFleet(): ChildProcess {
   write(FLEET_FILE, { format: 1, ...names, ports: { api: PORTS.fleet }, controlMachines: [own] });
   write(`${FLEET_DIRECTORY}/made.json`, { packages: [], users: [], folders: [FLEET_DATA], units: [] });
   write(`${FLEET_DATA}/node/machine.json`, { runtime: 'docker' });
+  // A file in place of this directory ends a restart once the process has stopped.
+  write(`${FLEET_DATA}/programs`, '');
   return startStandIn('run', `${FLEET_DATA}/machine`);
 }
