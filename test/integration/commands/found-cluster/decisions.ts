@@ -161,6 +161,7 @@ export const decisions: readonly Decision[] = [
       'backup enable --recovery-file OUTPUT',
       'backup export-for-agent',
       'backup resume',
+      'backup save OUTPUT',
       'backup suspend',
       'settings get dns',
       'settings list',
