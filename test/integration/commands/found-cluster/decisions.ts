@@ -14,7 +14,7 @@ export interface Decision {
   readonly succeeds?: 'always' | 'ifNoneRuns';
   /** It may end before it sends a request, with output that names the cluster or matches this. */
   readonly shows?: 'name' | Readonly<Partial<Record<ClusterName, RegExp>>>;
-  /** `runEverywhere` has a rule of its own for it. */
+  /** `expectedOutcome` has a rule of its own for it. */
   readonly special?: 'lists' | 'creates' | 'restores' | 'resets' | 'usesNone';
   /** Words in capitals are replaced; see `Machine.inputs`. */
   readonly lines: readonly string[];
@@ -163,7 +163,6 @@ export const decisions: readonly Decision[] = [
       'backup resume',
       'backup save OUTPUT',
       'backup suspend',
-      'settings get dns',
       'settings list',
       'settings set --log-retention 2d',
       'settings unset dns',
@@ -175,6 +174,12 @@ export const decisions: readonly Decision[] = [
     accepts: ['up', 'fleet'],
     shows: { up: /simulated nodes need no images/, fleet: /failed to import a\.tar: no such file/ },
     lines: ['image import a.tar'],
+  },
+  {
+    first: ['fleet', 'here'],
+    accepts: ['up', 'fleet'],
+    shows: { up: /started the cluster in \S*\.troupe/, fleet: /--dns is not set on this machine/ },
+    lines: ['settings get dns'],
   },
   { first: ['here', 'fleet'], shows: 'name', lines: ['doctor'] },
   { first: ['here'], accepts: ['up', 'fleet'], shows: 'name', lines: ['restart'] },

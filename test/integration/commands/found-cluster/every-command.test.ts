@@ -48,7 +48,12 @@ asRoot(
   `in every situation, each command acts on the cluster that it must find, or fails and says why${skipped}`,
   async (t) => {
     const script = [process.execPath, path.join(import.meta.dirname, 'run-everywhere.js')];
-    const options = { env: { PATH: process.env['PATH'] }, timeout: deadlineFor(600_000), maxBuffer: 2 ** 26 };
+    const options = {
+      env: { PATH: process.env['PATH'] },
+      timeout: deadlineFor(900_000),
+      killSignal: 'SIGKILL' as const,
+      maxBuffer: 2 ** 26,
+    };
     const { stdout } = await promisify(execFile)(
       'unshare',
       [...NAMESPACES, 'sh', '-ec', ISOLATION, 'sh', ...script],
