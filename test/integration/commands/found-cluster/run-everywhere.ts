@@ -22,7 +22,7 @@ const REFUSAL = /found (the cluster|this machine's)|nothing was changed/;
 assert.equal(process.pid, 1, 'it stops and deletes the clusters that it finds');
 assert.deepEqual(readdirSync('/etc'), ['passwd']);
 const machine = new Machine();
-const { exit } = process;
+const exit = process.exit.bind(process);
 // The support bundle starts `troupe doctor` in this way, which is run here by itself.
 process.argv[1] = '/dev/null';
 await machine.listen();
@@ -71,7 +71,9 @@ function matches(observed: Observed, expected: Outcome, decision: Decision, { cl
       // `status` counts the nodes of each cluster.
       return code === 0 && (touched.length === 0 || decision.special === 'lists') && names(expected.names);
     case 'warns':
-      return touched.length === 0 && (expected.of ? /^Warning/.test(output) && names(['up']) : !/Warning/.test(output));
+      return (
+        touched.length === 0 && (expected.of ? output.startsWith('Warning') && names(['up']) : !/Warning/.test(output))
+      );
   }
 }
 
