@@ -215,7 +215,7 @@ function prepare() {
 function refuseGlobalGitInstall() {
   const { _PACOTE_NO_PREPARE_: isClone, npm_config_global: isGlobal } = process.env;
   if (isClone && isGlobal === 'true')
-    fail('npm cannot install a git URL with -g. Run `npm pack URL`, then `npm install -g` with the resulting file');
+    fail('npm cannot install a git URL with -g. Run `npm pack URL --allow-git=all`, then `npm install -g FILE`');
 }
 
 /** Leaves out the compiler, the linters and the tools of tests. npm keeps them if they are already installed. */
