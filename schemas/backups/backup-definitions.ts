@@ -100,6 +100,12 @@ export const backupDefinitions: readonly CustomResourceDefinition[] = [
           maximum: 600,
           default: 10,
         },
+        nodesAtOnce: {
+          description: 'How many nodes back up at the same time. By default 8, or 4 for SFTP.',
+          type: 'integer',
+          minimum: 1,
+          maximum: 64,
+        },
         suspend: flag('Stops all writes to the target. Restores still work.'),
         sites: byName('Limits for the nodes of sites.', 5_000, {
           name: name('A Site.'),

@@ -36,10 +36,18 @@ export interface BackupPolicySpec {
   readonly timeZone?: string;
   readonly keep: Retention;
   readonly pauseLimitSeconds: number;
+  readonly nodesAtOnce?: number;
   /** Nothing is written to the target. Restores still work. */
   readonly suspend?: boolean;
   readonly sites?: readonly SiteLimit[];
 }
+
+/**
+ * How many nodes back up at the same time. Each may open a second connection to probe the target, and hosted SFTP
+ * servers allow as few as ten.
+ */
+export const nodesAtOnceOf = ({ target, nodesAtOnce }: Pick<BackupPolicySpec, 'target' | 'nodesAtOnce'>): number =>
+  nodesAtOnce ?? (target.startsWith('sftp:') ? 4 : 8);
 
 /** The snapshots in one repository that have the UID of a Backup or VolumeTransfer as their tag. */
 export interface SnapshotTag {

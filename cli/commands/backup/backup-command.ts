@@ -77,6 +77,7 @@ function addPolicyCommands(backup: Command): void {
       'How many last snapshots to keep, and of hours, days, weeks, months and years (at first: 5,0h,7d,4w,6m,0y)',
     )
     .option('--pause-limit <duration>', 'How long a pod may be frozen (at first: 10s)')
+    .option('--nodes-at-once <count>', 'How many nodes back up at the same time (at first: 8, or 4 for SFTP)')
     .option('--exclude-site <name>', "Skip this site's volumes; repeatable", collectValues)
     .option(
       '--limit-site <name=rate>',

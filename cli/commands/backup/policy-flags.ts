@@ -9,13 +9,14 @@ export interface PolicyFlags {
   readonly timeZone?: string;
   readonly keep?: string;
   readonly pauseLimit?: string;
+  readonly nodesAtOnce?: string;
   readonly excludeSite?: readonly string[];
   readonly limitSite?: readonly string[];
 }
 
 /** Returns a merge patch with only what the flags give. `known` has the names of the Sites. */
 export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], known: readonly string[]): object {
-  const { schedule, timeZone, keep, pauseLimit, excludeSite = [], limitSite = [] } = flags;
+  const { schedule, timeZone, keep, pauseLimit, nodesAtOnce, excludeSite = [], limitSite = [] } = flags;
   const given: SiteLimit[] = [...excludeSite.map((name) => ({ name, exclude: true })), ...limitSite.map(parseLimit)];
   const names = given.map(({ name }) => name);
   for (const [i, name] of names.entries()) {
@@ -33,9 +34,15 @@ export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], 
     schedule,
     timeZone,
     pauseLimitSeconds,
+    ...(nodesAtOnce !== undefined && { nodesAtOnce: parseNodesAtOnce(nodesAtOnce) }),
     ...(keep !== undefined && { keep: parseKeep(keep) }),
     ...(given.length > 0 && { sites }),
   };
+}
+
+function parseNodesAtOnce(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new Error(`invalid --nodes-at-once ${text}: use a whole number, such as 2`);
+  return Number(text);
 }
 
 function parseKeep(text: string): Record<string, number | null> {

@@ -66,6 +66,13 @@ export function planTarget(before: BackupPolicy | undefined, change: TargetChang
   return risks;
 }
 
+export function planCredentials(credentials: Readonly<Record<string, string>>): string[] {
+  if (!credentials['AWS_SESSION_TOKEN']) return [];
+  return [
+    'Warning: AWS_SESSION_TOKEN expires, usually within hours. Backups then fail, and the recovery file no longer opens the target. Use a permanent access key.',
+  ];
+}
+
 function describeDeparture({ spec, status }: BackupPolicy, { target, targetId }: TargetChange): string {
   if (spec.targetId === targetId) return `The target changes from ${spec.target} to its copy ${target}.`;
   if (spec.target === target)

@@ -1,7 +1,7 @@
 /** The part of a BackupRun that takes the snapshots of claims and host paths. A repetition takes the missing ones. */
 import { detailsOf } from '../../../actors/controllers/storage/claim-note.js';
 import { Limiter } from '../../../runtime/process/limiter.js';
-import type { Position } from '../../../schemas/backups/backup-policy.js';
+import { nodesAtOnceOf, type Position } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeBackupStatus, VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { HostPathState, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
@@ -39,8 +39,6 @@ export interface RunContext {
 
 type Outcome = VolumeBackupStatus & Required<Pick<VolumeBackupStatus, 'result'>>;
 
-/** Bounds the load on the target. Each node backs up one group at a time. */
-const NODES_AT_ONCE = 8;
 /** Bounds what a node can write to a VolumeBackup. */
 const MESSAGE_CHARACTERS_MAX = 500;
 
@@ -62,7 +60,8 @@ export class ClaimSnapshots {
   async take(): Promise<void> {
     const { views } = this.work;
     const covered = [...(await this.#selectClaims()), ...(await this.#selectHostPaths())];
-    const limiter = new Limiter(NODES_AT_ONCE);
+    // Bounds the load on the target. Each node backs up one group at a time.
+    const limiter = new Limiter(nodesAtOnceOf(policyOf(views).spec));
     const backUpNode = async (all: readonly CoveredData[]) => {
       for (const group of groupClaims(views, await this.#withoutUnreadable(all)))
         if (group.every((claim) => this.#isBackedUp(claim))) this.#counts.BackedUp += group.length;

@@ -26,8 +26,11 @@ export class ResticError extends Error {
   }
 }
 
+/** restic's exit code for a snapshot that lacks some files. Since 0.19, also for one that `forget` cannot delete. */
+export const INCOMPLETE = 3;
+export const BACK_UP = 'back up to';
+
 const BY_EXIT_CODE: Readonly<Record<number, ResticFailure>> = {
-  3: 'incomplete',
   10: 'missing',
   11: 'locked',
   12: 'password',
@@ -75,7 +78,8 @@ export function explainFailure(
 ): ResticError {
   const lines = errorLines.map(messageOf).filter(Boolean);
   const [matched, pattern] = BY_OUTPUT.find(([, known]) => lines.some((line) => known.test(line))) ?? [];
-  const reason = BY_EXIT_CODE[code] ?? matched ?? 'other';
+  const isIncomplete = code === INCOMPLETE && operation === BACK_UP;
+  const reason = isIncomplete ? 'incomplete' : (BY_EXIT_CODE[code] ?? matched ?? 'other');
   const exit = code > 128 ? `restic was killed by signal ${code - 128}` : `restic exited with code ${code}`;
   let detail = lines.find((line) => pattern?.test(line)) ?? lines[0] ?? exit;
   const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN } = access.credentials;

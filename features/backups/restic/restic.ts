@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import type { RepositoryAccess, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import { removeUnusedKeys } from './remove-unused-keys.js';
 import { CLUSTER_REPOSITORY } from './repository-access.js';
-import { explainFailure, parseLine, ResticError } from './restic-error.js';
+import { BACK_UP, explainFailure, parseLine, ResticError } from './restic-error.js';
 import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.js';
 import { type TargetKind, validateTarget } from './target.js';
 
@@ -192,7 +192,7 @@ export class Restic {
     for (const one of tag === undefined ? labels : [tag, ...labels]) args.push(`--tag=${one}`);
     if (time) args.push(`--time=${time.replace('T', ' ').replace('Z', '')}`);
     if (readsAll) args.push('--force');
-    const operation = 'back up to';
+    const operation = BACK_UP;
     const lines = await this.#run({
       ...source,
       operation,

@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
-import { explainFailure, parseLine, ResticError } from './restic-error.js';
+import { explainFailure, INCOMPLETE, parseLine, ResticError } from './restic-error.js';
 import { type StartedProcess, type StartProcess, startChild } from './start-process.js';
 import { TargetConnection } from './target-connection.js';
 
@@ -47,13 +47,13 @@ export interface ResticCommand {
 const OUTPUT_CHARACTERS_MAX = 16 * 1024 * 1024;
 const ERROR_CHARACTERS_MAX = 2_000;
 const ERROR_LINES_MAX = 40;
-/** restic's exit code for a snapshot that lacks some files. */
-const INCOMPLETE = 3;
 /** restic doubles its delay, so a request that is delayed by 25 s has been failing for 30 to 60 s. */
 const LONG_RETRY = /retrying after (\d+m\d|(2[5-9]|[3-5]\d)(\.\d+)?s)/;
 /** A slow link or dump command is silent too, so silence only starts a probe of the target. */
 const SILENCE_MS = 15_000;
 const PROBE_TIMEOUT_MS = 40_000;
+/** A target that limits its connections refuses a probe while those of other nodes run. */
+const PROBE_RETRY_MS = 10_000;
 /** The time that a cancelled restic gets to remove its lock. */
 const EXIT_GRACE_MS = 5_000;
 
@@ -155,24 +155,33 @@ class ResticRun {
   /** Rejects if restic makes no progress while a second restic cannot reach the target either. */
   async #watchTarget(): Promise<void> {
     const { signal } = this.#ended;
-    const { operation, isProbe } = this.command;
-    // A missing repository takes one request and no key derivation.
-    const absent = { ...this.access, repository: `${this.access.repository}/probe` };
-    const isReachable = () =>
-      runRestic(
-        absent,
-        { ...this.options, signal },
-        { operation, args: ['cat', 'config', '--no-lock'], isProbe: true },
-      ).then(
-        () => true,
-        (error: unknown) => !(error instanceof ResticError && error.reason === 'unreachable'),
-      );
+    const { isProbe } = this.command;
     for (;;) {
       const before = this.#progress;
       await sleep(this.options.clock, isProbe ? PROBE_TIMEOUT_MS : SILENCE_MS, signal);
-      if (isProbe || (before === this.#progress && !(await isReachable()) && before === this.#progress))
+      if (isProbe || (before === this.#progress && !(await this.#isReachable()) && before === this.#progress))
         throw this.#explain(1, [...this.#errors, 'no response']);
     }
+  }
+
+  /** A probe that fails before its timeout is repeated once. */
+  async #isReachable(): Promise<boolean> {
+    const { clock } = this.options;
+    const startMs = clock.monotonic();
+    if (await this.#probe()) return true;
+    if (clock.monotonic() - startMs >= PROBE_TIMEOUT_MS) return false;
+    await sleep(clock, PROBE_RETRY_MS, this.#ended.signal);
+    return this.#probe();
+  }
+
+  #probe(): Promise<boolean> {
+    // A missing repository takes one request and no key derivation.
+    const absent = { ...this.access, repository: `${this.access.repository}/probe` };
+    const command = { operation: this.command.operation, args: ['cat', 'config', '--no-lock'], isProbe: true };
+    return runRestic(absent, { ...this.options, signal: this.#ended.signal }, command).then(
+      () => true,
+      (error: unknown) => !(error instanceof ResticError && error.reason === 'unreachable'),
+    );
   }
 
   #explain(code: number, lines: readonly string[]): ResticError {

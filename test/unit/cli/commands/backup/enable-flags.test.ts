@@ -8,6 +8,8 @@ import {
   readRecoveryFile,
   writeRecoveryFile,
 } from '../../../../../cli/commands/backup/recovery-file.js';
+import { planCredentials } from '../../../../../cli/commands/backup/policy-plan.js';
+import { nodesAtOnceOf } from '../../../../../schemas/backups/backup-policy.js';
 
 const credentials = {
   AWS_ACCESS_KEY_ID: 'a',
@@ -73,4 +75,16 @@ test('new variables replace the old ones, and another kind of target gets no old
   });
   t.deepEqual(applyTargetFlags(saved, { target: '/mnt/b' }).credentials, {});
   t.throws(() => applyTargetFlags(saved, { target: 'sftp:u@h:/b' }), { message: /use --ssh-key/ });
+});
+
+test('the number of nodes that back up at once is a setting, and fits ten SFTP connections by default', (t) => {
+  t.deepEqual(changes({ nodesAtOnce: '2' }), { nodesAtOnce: 2 });
+  t.throws(() => changes({ nodesAtOnce: 'all' }), { message: /invalid --nodes-at-once all/ });
+  const specs = [{ target: 'sftp:me@nas:/a' }, { target: '/mnt' }, { target: '/mnt', nodesAtOnce: 2 }];
+  t.deepEqual(specs.map(nodesAtOnceOf), [4, 8, 2]);
+});
+
+test('a session token gets a warning that it expires', (t) => {
+  t.regex(planCredentials({ AWS_ACCESS_KEY_ID: 'a', AWS_SESSION_TOKEN: 'c' }).join(), /AWS_SESSION_TOKEN expires/);
+  t.deepEqual(planCredentials({ AWS_ACCESS_KEY_ID: 'a' }), []);
 });

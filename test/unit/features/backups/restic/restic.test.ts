@@ -68,6 +68,41 @@ test('an incomplete snapshot is a failure', async (t) => {
   await t.throwsAsync(restic.backUpDirectory(tmpdir(), { tag: 't' }), { message: /could not be read/ });
 });
 
+test("a snapshot that cannot be deleted is not blamed on the node's disk", async (t) => {
+  const { restic } = aScript(t, 'echo "unable to remove snapshot/2eccde16 from the repository" >&2; exit 3');
+  await t.throwsAsync(restic.forgetIds(['2eccde16']), {
+    message: 'failed to prune repository volumes/a: unable to remove snapshot/2eccde16 from the repository',
+  });
+});
+
+/** Runs a silent backup that ends once it has been probed three times. The first `refusals` probes are refused. */
+async function backUpWhileRefused(t: ExecutionContext, refusals: number): Promise<string> {
+  const { executable } = aScript(
+    t,
+    `touch "$0.probes"
+    case "$*" in *'cat config'*)
+      echo >> "$0.probes"
+      [ $(wc -l < "$0.probes") -le ${refusals} ] || exit 10
+      echo 'connection refused' >&2; exit 1;;
+    esac
+    until [ $(wc -l < "$0.probes") -ge 3 ]; do sleep 0.02; done
+    echo '{"snapshot_id":"abc"}'`,
+  );
+  const clock = new ManualClock();
+  let outcome = '';
+  void new Restic(access, { executable, clock }).backUpDirectory(tmpdir(), { tag: 't' }).then(
+    ({ id }) => (outcome = id),
+    ({ message }: Error) => (outcome = message),
+  );
+  return until(() => clock.advance(1_000).then(() => outcome), Boolean);
+}
+
+test('one refused probe of the target does not stop a silent backup, but two in a row do', async (t) => {
+  const [afterOne, afterTwo] = await Promise.all([backUpWhileRefused(t, 1), backUpWhileRefused(t, 2)]);
+  t.is(afterOne, 'abc');
+  t.regex(afterTwo, /the target is unreachable/);
+});
+
 test('the lock of a killed prune is removed at once', async (t) => {
   const { restic, executable } = aScript(t, 'echo $2 >> "$0.log"; echo []; [ $2 != prune ] || kill -9 $$');
   await t.throwsAsync(restic.forget(['t']), { message: /killed by signal 9/ });
