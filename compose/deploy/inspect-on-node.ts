@@ -7,6 +7,7 @@ import { containerOptionsAnnotation } from '../../schemas/stacks/container-optio
 import { hashOf } from '../../schemas/stacks/object-names.js';
 import { pathsInMessage } from '../../schemas/stacks/undeclared-volumes.js';
 import type { Manifest } from '../convert/conversion.js';
+import { isFirstStall } from './pod-state.js';
 import { ignoring, type StackApi } from './stack-api.js';
 
 /** The label of such pods. One that an interrupted command has left is used by the next. */
@@ -62,7 +63,8 @@ export async function inspectOnNode(
         return (await listEvents()).flatMap(({ message = '' }) => pathsInMessage(message));
       const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
       const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
-      if (/Err|BackOff|Invalid/.test(reason)) return { cause: message, isPullFailure: /Image/.test(reason) };
+      if (/Err|BackOff|Invalid/.test(reason) && !isFirstStall(message, events))
+        return { cause: message, isPullFailure: /Image/.test(reason) };
       const isStuck =
         conditionOf(status?.conditions, 'PodScheduled')?.status === 'False' ||
         events.some((event) => event.reason === 'FailedCreatePodSandBox');

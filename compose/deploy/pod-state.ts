@@ -44,6 +44,7 @@ const CRASHING_DEPENDENT_MS = 30_000;
 /** Longer than any back-off before the last permitted exit. */
 const BACK_OFF_MS_MAX = 25_000;
 const PULL_REASONS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
+const STALLED = ' made no progress for ';
 const BLOCKING_EVENTS = ['FailedCreatePodSandBox', 'FailedMount', 'FailedAttachVolume'];
 
 export const starting = (detail: string): State => ({ phase: 'starting', detail });
@@ -75,6 +76,7 @@ function waitingState(pod: Pod, container: ContainerStatus | undefined, context:
   }
   const { reason = '', message = reason } = container?.state?.waiting ?? {};
   const { image } = pod.spec.containers[0]!;
+  if (isFirstStall(message, events)) return starting(`pulling ${image} again, because the first attempt has stalled`);
   if (PULL_REASONS.includes(reason))
     return { phase: 'failed', detail: `cannot pull ${image}: ${message}`, isStuck: true };
   if (reason.endsWith('Error')) return { ...after(GRACE_MS, 'error', `cannot start: ${message}`), isStuck: true };
@@ -83,6 +85,12 @@ function waitingState(pod: Pod, container: ContainerStatus | undefined, context:
   if (!last || !BLOCKING_EVENTS.includes(last.reason ?? '')) return starting('starting');
   const graceMs = last.reason === 'FailedCreatePodSandBox' ? GRACE_MS : VOLUME_GRACE_MS / 2;
   return { ...after(graceMs, 'blocked', `cannot start: ${last.message}`), isStuck: true };
+}
+
+/** Whether a container waits because its pull has stalled once. The node's next attempt continues the download. */
+export function isFirstStall(waitingMessage: string, events: readonly Event[]): boolean {
+  const stalls = events.filter(({ reason, message = '' }) => reason === 'Failed' && message.includes(STALLED));
+  return waitingMessage.includes(STALLED) && stalls.reduce((sum, { count = 1 }) => sum + count, 0) < 2;
 }
 
 /** The scheduler does not name the port that is taken, and appends what it has tried in vain. */

@@ -156,8 +156,11 @@ export class DockerImages {
     const watched = this.watch.begin(() => stopped.abort(), silenceMs);
     try {
       const options = { fromImage: `${domain}/${path}`, tag: digest ?? tag };
-      const stream = await this.engine.call((docker) =>
-        docker.createImage(authOf(auth, domain) ?? {}, { ...options, abortSignal: stopped.signal }),
+      // The response begins with its first line, which a queued pull may send late. The watch sets the deadline.
+      const stream = await this.engine.call(
+        (docker) => docker.createImage(authOf(auth, domain) ?? {}, { ...options, abortSignal: stopped.signal }),
+        'invalid',
+        Number.POSITIVE_INFINITY,
       );
       for await (const line of jsonLines<PullLine>(stream)) {
         watched.onProgress(line);

@@ -19,7 +19,7 @@ function isExtracting(statuses: ReadonlySet<string>): boolean {
 }
 
 export class PullWatch {
-  /** The monotonic time at which any pull last reported progress. */
+  /** The monotonic time at which any pull last reported progress with a layer. */
   #lastProgressMs = 0;
 
   constructor(private readonly clock: Clock) {}
@@ -43,10 +43,12 @@ export class PullWatch {
     return {
       onProgress: ({ id, status = '', progressDetail }) => {
         const [line, count] = [`${id} ${status}`, progressDetail?.current ?? 0];
-        if (id !== undefined) layers.set(id, status);
+        // The first line has the tag as its ID, and may precede the request for the manifest.
+        const isLayer = id !== undefined && !status.startsWith('Pulling from');
+        if (isLayer) layers.set(id, status);
         if (counts.get(line) === count) return;
         counts.set(line, count);
-        this.#lastProgressMs = this.clock.monotonic();
+        if (isLayer) this.#lastProgressMs = this.clock.monotonic();
         timer.cancel();
         wait();
       },
@@ -56,12 +58,12 @@ export class PullWatch {
 
   /**
    * Whether the pull is active rather than queued. Not every engine reports waiting layers; a layer then counts as
-   * queued while other pulls make progress.
+   * queued while other pulls make progress. So does a pull without layers: since Docker 29.7, manifests queue too.
    */
   #isActive(statuses: ReadonlySet<string>, silenceMs: number): boolean {
     // The pull's other layers may be waiting for this very download.
     if (statuses.has('Downloading')) return true;
-    if (statuses.has('Pulling fs layer')) return this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
+    if (statuses.size === 0 || statuses.has('Pulling fs layer')) return this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
     return !statuses.has('Waiting');
   }
 }

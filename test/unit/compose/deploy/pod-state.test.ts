@@ -1,5 +1,6 @@
 import test from 'ava';
 import { podState, type PodContext } from '../../../../compose/deploy/pod-state.js';
+import { stalledPullError } from '../../../../node-agent/containers/pull-error.js';
 import type { Event, Pod } from '../../../../schemas/meta/object.js';
 
 /** Returns `PHASE: DETAIL` for a pod that has had this status for `ageMs`. */
@@ -58,4 +59,15 @@ test('a taken port is named, and is no failure while old pods stop', (t) => {
     "failed: cannot be scheduled: 1 node(s) didn't have free ports (another pod publishes port 8080)",
   );
   t.regex(judge(status, {}, 60_000, { isMakingRoom: true }), /^starting/);
+});
+
+test('a deployment outlasts one stalled pull, but not two, and no other pull error', (t) => {
+  const judgePull = (message: string, count: number) => {
+    const status = { containerStatuses: [{ state: { waiting: { reason: 'ErrImagePull', message } } }] };
+    return judge(status, {}, 0, { events: [{ reason: 'Failed', message, count } as Event] });
+  };
+  const { message } = stalledPullError('web', 120_000);
+  t.regex(judgePull(message, 1), /^starting: pulling web again/);
+  t.is(judgePull(message, 2), `failed: cannot pull web: ${message}`);
+  t.regex(judgePull('manifest unknown', 1), /^failed/);
 });

@@ -95,3 +95,18 @@ test('a complete layer gives the download of another no more time', async (t) =>
   await clock.advance(PULL_SILENCE_MS);
   t.deepEqual(stalled, ['first', 'second']);
 });
+
+test('a pull that waits for its manifest is queued while another downloads layers, and only then', async (t) => {
+  const { clock, stalled, first, second } = twoPulls();
+  second.onProgress({ id: '1', status: 'Pulling from small' });
+  for (let minute = 0; minute < 10; minute++) {
+    first.onProgress({ id: 'a', status: 'Downloading', progressDetail: { current: minute } });
+    await clock.advance(60_000);
+  }
+  t.deepEqual(stalled, []);
+  for (let minute = 0; minute < 4; minute++) {
+    first.onProgress({ id: String(minute), status: 'Pulling from other' });
+    await clock.advance(60_000);
+  }
+  t.deepEqual(stalled, ['second']);
+});
