@@ -3,6 +3,7 @@ import type { ClusterFacts, ImageFact } from '../convert/conversion.js';
 import { ComposeError, type LoadedProject, type Service } from '../project.js';
 import { buildCall, imageNameOf, SERVICE_CONTEXT } from './build-call.js';
 import type { Docker, DockerCall } from './docker-command.js';
+import { type Builder, findBuilder } from './find-builder.js';
 import type { Reporter } from './stack-error.js';
 
 export interface BuildOptions {
@@ -44,9 +45,12 @@ export async function buildImages(
     if (reason) throw refusal(loaded, name, reason);
   }
   const calls = new Map(options.build ? names.map((name) => [name, buildCall(loaded, name)]) : []);
+  const isBuilding = calls.size > 0 && !options.dryRun;
+  const builder = isBuilding ? await findBuilder(ports.docker, process.env['DOCKER_BUILDKIT']) : {};
   const images = new Map<string, ImageFact>();
   for (const name of names) {
-    const fact = { reference: await buildImage(loaded, name, calls.get(name), options.dryRun, ports), node };
+    const reference = await buildImage(loaded, name, calls.get(name), options.dryRun, { ...ports, builder });
+    const fact = { reference, node };
     images.set(name, fact);
     for (const [other, { build, image }] of Object.entries(services))
       if (!build && image !== undefined && withTag(image) === withTag(imageNameOf(loaded, name)))
@@ -92,14 +96,16 @@ async function buildImage(
   name: string,
   call: DockerCall | undefined,
   isDryRun: boolean,
-  { docker, reporter }: BuildPorts,
+  { docker, reporter, builder }: BuildPorts & { readonly builder: Builder },
 ): Promise<string> {
   const image = imageNameOf(loaded, name);
   if (call && isDryRun) reporter.warn(`${name}: a dry run does not build, so its image may change too`);
   else if (call) {
     reporter.progress(`${name}: building ${image}`);
     const instead = loaded.project.services[name]!.image === undefined ? '' : `, or pass --no-build to pull ${image}`;
-    if (!(await docker.run(call))) throw refusal(loaded, name, `failed to build: see docker's output above${instead}`);
+    const legacy = builder.fix === undefined ? '' : `. The legacy builder was used; for BuildKit, ${builder.fix}`;
+    if (!(await docker.run({ ...call, environment: { ...call.environment, ...builder.environment } })))
+      throw refusal(loaded, name, `failed to build: see docker's output above${instead}${legacy}`);
   }
   const { id } = (await docker.inspect(image)) ?? {};
   if (id === undefined && call && isDryRun) return image;

@@ -50,8 +50,10 @@ const table = {
     packages: { 'apt-get': ['containerd', 'containerd.io'], dnf: ['containerd', 'containerd.io'] },
   },
   runc: tool('runc', 'runc', 'runc'),
-  // Debian's docker.io only recommends these three. The client has been a separate package since Debian 13.
+  // Debian's docker.io only recommends these four. The client has been a separate package since Debian 13.
   dockerClient: { ...tool('docker', 'docker-cli', 'docker-cli'), isOptional: true },
+  // A plug-in of the client. It is not on the PATH, so it is installed whenever the engine is.
+  buildx: { ...tool('docker-buildx', 'docker-buildx', 'docker-buildx'), isOptional: true },
   apparmor: { ...tool('apparmor_parser', 'apparmor', 'apparmor-parser'), isOptional: true },
   caCertificates: {
     ...tool('ca-certificates', 'ca-certificates', 'ca-certificates'),

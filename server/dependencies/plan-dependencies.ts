@@ -35,7 +35,7 @@ export async function planDependencies(
   const { manager, inspect } = software;
   const isNew = (name: DependencyName) => names.includes(name) && inspect(name).kind === 'missing';
   const companions: readonly DependencyName[] = isNew('docker')
-    ? ['dockerClient', ...runtimeCompanions()]
+    ? ['dockerClient', 'buildx', ...runtimeCompanions()]
     : isNew('containerd')
       ? runtimeCompanions()
       : [];

@@ -2,6 +2,7 @@ import test from 'ava';
 import type { ClusterFacts } from '../../../../compose/convert/conversion.js';
 import { buildImages, pushImages, type BuildOptions } from '../../../../compose/deploy/build-images.js';
 import type { Docker, DockerCall, LocalImage } from '../../../../compose/deploy/docker-command.js';
+import { findBuilder } from '../../../../compose/deploy/find-builder.js';
 import { refreshImages } from '../../../../compose/deploy/refresh-images.js';
 import { findLocalNode } from '../../../../compose/deploy/survey.js';
 import { loadProject } from '../../../../compose/load/load-project.js';
@@ -150,4 +151,30 @@ test("a node is this machine only if it runs Docker on this kernel, with this ma
   t.false(isLocal('container', '10.0.0.2'));
   t.false(isLocal('laptop', '10.0.0.1', 'another'));
   t.false(isLocal('laptop', '10.0.0.1', 'boot', 'simulated://1'));
+});
+
+/** A `docker` command of this version, with or without the buildx plug-in. */
+const readerOf =
+  (version: string, hasBuildx: boolean): Docker['read'] =>
+  async ([command]) => {
+    if (command === 'buildx' && !hasBuildx) throw new Error('unknown command');
+    return version;
+  };
+
+test('builds use BuildKit wherever the docker command has it', async (t) => {
+  const ports = portsWith();
+  const docker = { ...ports.docker, read: readerOf('Docker version 20.10.24+dfsg1, build 297e128', false) };
+  await build({ web: { build: '.' } }, LOCAL, {}, { ...ports, docker });
+  t.is(ports.calls[0]!.environment!['DOCKER_BUILDKIT'], '1');
+  t.deepEqual(await findBuilder({ read: readerOf('Docker version 28.2.2', true) }, undefined), {});
+  t.deepEqual(await findBuilder({ read: readerOf('podman version 5.4.2', false) }, undefined), {});
+  t.deepEqual(await findBuilder(docker, '0'), { fix: 'unset DOCKER_BUILDKIT' });
+});
+
+test('a build that fails without BuildKit names the missing package', async (t) => {
+  const ports = portsWith(undefined, 'build');
+  const docker = { ...ports.docker, read: readerOf('Docker version 28.2.2', false) };
+  await t.throwsAsync(build({ web: { build: '.' } }, LOCAL, {}, { ...ports, docker }), {
+    message: /failed to build.*for BuildKit, install the package docker-buildx/,
+  });
 });

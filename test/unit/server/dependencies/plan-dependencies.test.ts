@@ -17,16 +17,17 @@ const debian13 = packageManagerWith('apt-get', {
   nftables: '1.1.3',
   'docker.io': '26.1.5',
   'docker-cli': '26.1.5',
+  'docker-buildx': '0.13.1',
   'redis-server': '8.0.2',
   'valkey-server': '8.1.1',
   'nats-server': '2.10.27',
   'etcd-server': '3.5.16',
 });
 
-test("Debian 13 gets Docker's separate client, and an existing Docker is kept", async (t) => {
+test("Debian 13 gets Docker's separate client and builder, and an existing Docker is kept", async (t) => {
   const tools = 'iptables busybox-static iproute2 nftables ipvsadm perl-base';
   const { packages, problems } = await plan(softwareWith(base, debian13));
-  t.is(packages.join(' '), `redis-server nats-server etcd-server docker.io ${tools} docker-cli`);
+  t.is(packages.join(' '), `redis-server nats-server etcd-server docker.io ${tools} docker-cli docker-buildx`);
   t.deepEqual(problems, []);
   const worker = dependenciesOf({ isControl: false, hasVoter: false, runtime: 'docker' });
   t.is((await plan(softwareWith({ ...base, docker: usable }, debian13), worker)).packages.join(' '), tools);
