@@ -15,6 +15,7 @@ import {
 } from '../../server/dependencies/dependency-table.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { type DependencyPlan, planDependencies } from '../../server/dependencies/plan-dependencies.js';
+import { systemSocket } from '../../server/node/runtimes/docker-address.js';
 import { hasUnpackagedEngine } from '../../server/node/runtimes/docker-engine.js';
 import { isCriRuntime, runsContainers, socketOf } from '../../server/flags/runtime-name.js';
 import { Progress } from '../../server/process/progress.js';
@@ -130,6 +131,7 @@ export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
       ...findProblems(options),
       ...problems,
       ...(await findSocketProblems(options.runtime)),
+      ...(await findEngineProblems(options)),
       ...servers.flatMap((name) => serverProblems(name)),
       ...addressProblems,
       ...(await findPortConflicts(ports)),
@@ -141,6 +143,13 @@ async function findSocketProblems(runtime: string): Promise<readonly string[]> {
   if (!isCriRuntime(runtime) || runtime === 'containerd' || !isRootOnLinux()) return [];
   const problem = await (await import('../../server/node/runtimes/cri-problem.js')).findCriProblem(socketOf(runtime));
   return problem ? [`${problem.reason}: start that runtime, or use --runtime containerd`] : [];
+}
+
+async function findEngineProblems({ runtime, data }: PlanOptions): Promise<readonly string[]> {
+  if (runtime !== 'docker' || !isRootOnLinux() || !(await hasUnpackagedEngine())) return [];
+  const { findHiddenDirectory } = await import('../../server/node/runtimes/hidden-directory.js');
+  const hidden = await findHiddenDirectory({ socketPath: systemSocket }, data);
+  return hidden ? [`${hidden.cause}: ${hidden.fix}`] : [];
 }
 
 const portsOf = ({ ports: { api, join, nats, redis }, storePort }: PlanOptions) => ({
