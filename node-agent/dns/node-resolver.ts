@@ -3,12 +3,14 @@ import { AliasAnswerer, type AliasDependencies } from './alias-answerer.js';
 import { FeedRecords, type RecordFeeds } from './feed-records.js';
 import { Forwarder, type ForwarderDependencies } from './forwarder.js';
 import { Resolver, type ResolverDependencies } from './resolver.js';
+import { isSelfCheck } from './self-check.js';
 import { exchange } from './socket-exchange.js';
 import { ChosenServers, type UpstreamChoice } from './upstream-servers.js';
 
 export type DnsFeeds = RecordFeeds & Pick<AliasDependencies, 'aliases' | 'networks'>;
 
-export interface ResolverSources extends Pick<ResolverDependencies, 'zone' | 'areRecordsMissing' | 'ingressAddressOf'> {
+export interface ResolverSources extends Pick<ResolverDependencies, 'zone' | 'areRecordsMissing'> {
+  readonly ingressAddressOf: (name: string) => string | undefined;
   /** The cluster IP of the Service kube-system/kube-dns. */
   readonly serviceAddress: string;
   readonly upstream: UpstreamChoice | undefined;
@@ -37,7 +39,10 @@ export function createResolver(
     records,
     aliases: new AliasAnswerer({ ...feeds, clock, zone, records, podAt }),
     areRecordsMissing,
-    ingressAddressOf,
+    ingressAddressOf(name, client) {
+      const address = ingressAddressOf(name);
+      return address !== undefined && isSelfCheck(name, podAt(client)) ? undefined : address;
+    },
     forwarder: new Forwarder({ clock, random, logger, exchange, servers }),
   });
 }

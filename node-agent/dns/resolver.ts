@@ -32,7 +32,7 @@ export interface ResolverDependencies {
    * Returns the address at which pods reach a host name served by this machine's ingress proxy, or undefined for other
    * names.
    */
-  readonly ingressAddressOf?: ((name: string) => string | undefined) | undefined;
+  readonly ingressAddressOf?: ((name: string, client: string) => string | undefined) | undefined;
 }
 
 export class Resolver {
@@ -62,7 +62,7 @@ export class Resolver {
     if (own && own.externalTarget === undefined)
       return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);
     if (this.#waiting >= dnsLimits.queriesMax) return failureReply(query, 'silence');
-    const proxyAddresses = isForAddress(query) ? this.deps.ingressAddressOf?.(query.name) : undefined;
+    const proxyAddresses = isForAddress(query) ? this.deps.ingressAddressOf?.(query.name, client) : undefined;
     this.#waiting++;
     try {
       if (own) return await this.#followed(query, own, limitBytes);

@@ -60,7 +60,7 @@ function adviceForHttp(reason: string, domain: string): string {
   if (!reason.startsWith(SELF_CHECK)) return `${record}, and open port 80 to the internet.`;
   if (!reason.includes('failed to perform self check'))
     return `Another server answers, or the solver's pod does not run. ${record}.`;
-  return `cert-manager's self-check cannot connect. ${record}, and open port 80. Behind NAT, enable hairpin NAT on the router, or make the nodes' DNS server resolve the name to a node.`;
+  return `cert-manager's self-check cannot connect. ${record}, and open port 80. If that address is on another interface than the node's, set --node-external-ip. Behind a router without hairpin NAT, an administrator can skip the check with \`troupe addon enable cert-manager --acme-wait 1m\`.`;
 }
 
 /** For a Challenge that has failed, or has not passed cert-manager's self-check. The latter is normal at first. */

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { conditionIn, DEFAULT_ISSUER } from '../../../schemas/domains/issuance.js';
+import { parseDurationMs } from '../../../schemas/go/duration.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ADDON_LABEL, isAddon } from './addon-chart.js';
 
@@ -18,6 +19,8 @@ export interface AcmeSettings {
   readonly server?: string | undefined;
   /** PEM in base64. */
   readonly caBundle?: string | undefined;
+  /** A duration that replaces cert-manager's self-check, or `off`. */
+  readonly wait?: string | undefined;
 }
 
 export const readIssuer = (client: ClusterClient): Promise<KubeObject | undefined> =>
@@ -35,13 +38,21 @@ export function acmeIssuer(live: KubeObject | undefined, given: AcmeSettings): o
   if (caBundle !== undefined && !Buffer.from(caBundle, 'base64').includes('-----BEGIN CERTIFICATE-----'))
     throw new Error('--acme-ca must be a file with PEM certificates');
   // With the default NodePort Service, each challenge would open a port on every node.
-  const { solvers = [{ http01: { ingress: { serviceType: 'ClusterIP' } } }] } = before;
+  const { solvers: earlier = [{ http01: { ingress: { serviceType: 'ClusterIP' } } }] } = before;
+  const solvers = given.wait === undefined ? earlier : withWait(earlier, given.wait);
   return {
     apiVersion: 'cert-manager.io/v1',
     kind: 'ClusterIssuer',
     metadata: { name: DEFAULT_ISSUER, labels: { [ADDON_LABEL]: CERT_MANAGER } },
     spec: { acme: { email, server, caBundle, privateKeySecretRef: { name: 'acme-account' }, solvers } },
   };
+}
+
+function withWait(solvers: readonly object[], wait: string): readonly object[] {
+  if (wait !== 'off' && (parseDurationMs(wait) ?? -1) < 0)
+    throw new Error('--acme-wait must be a duration such as 1m, or off');
+  const waitInsteadOfSelfCheck = wait === 'off' ? undefined : wait;
+  return solvers.map((solver) => ('http01' in solver ? { ...solver, waitInsteadOfSelfCheck } : solver));
 }
 
 /** Resolves with the CA's URL once the account is registered. Idempotent. Throws one line. */

@@ -45,6 +45,7 @@ export function addAddon(program: Command): void {
     )
     .option('--acme-server <url>', "cert-manager: the CA's ACME directory (default: Let's Encrypt)")
     .option('--acme-ca <file>', 'cert-manager: the PEM certificates that verify a private ACME server')
+    .option('--acme-wait <duration>', 'cert-manager: wait this long instead of requesting a site before the CA, or off')
     .option('--no-wait', 'Do not wait until the add-on is ready')
     .addOption(timeoutOption())
     .addHelpText(

@@ -22,6 +22,7 @@ interface EnableOptions extends ConnectOptions {
   readonly acmeEmail?: string;
   readonly acmeServer?: string;
   readonly acmeCa?: string;
+  readonly acmeWait?: string;
   readonly wait: boolean;
   readonly timeout: number;
 }
@@ -59,11 +60,11 @@ export async function enableAddon(name: string, options: EnableOptions): Promise
 }
 
 function readAcmeSettings(name: string, options: EnableOptions): AcmeSettings | undefined {
-  const { acmeEmail: email, acmeServer: server, acmeCa } = options;
-  if ((email ?? server ?? acmeCa) === undefined) return undefined;
+  const { acmeEmail: email, acmeServer: server, acmeCa, acmeWait: wait } = options;
+  if ((email ?? server ?? acmeCa ?? wait) === undefined) return undefined;
   if (name !== CERT_MANAGER) throw new Error(`the --acme flags apply only to ${CERT_MANAGER}`);
   if (!options.wait) throw new Error('the issuer can be created only when cert-manager is ready: remove --no-wait');
-  return { email, server, caBundle: acmeCa === undefined ? undefined : readSmallFile(acmeCa).toString('base64') };
+  return { email, server, wait, caBundle: acmeCa === undefined ? undefined : readSmallFile(acmeCa).toString('base64') };
 }
 
 async function applyAll(client: ClusterClient, addon: Addon, objects: readonly ApiObject[]): Promise<void> {

@@ -8,6 +8,8 @@ import { addonObjects } from '../../../../cli/commands/addon/addon-chart.js';
 import { findAddon } from '../../../../cli/commands/addon/catalogue.js';
 import { buildBusyboxImage } from '../../../../node-agent/containers/docker/local-image.js';
 import { DnsServer } from '../../../../node-agent/dns/dns-server.js';
+import { recordTypes } from '../../../../node-agent/dns/message-format.js';
+import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { readQuery } from '../../../../node-agent/dns/query.js';
 import { codeOnly } from '../../../../node-agent/dns/reply.js';
 import { aPod } from '../../../harness/fixtures/a-workload.js';
@@ -37,12 +39,19 @@ export class AcmeLab {
     readonly troupe: TroupeProcess,
     readonly ports: ProxyPorts,
     private readonly programs: string,
+    /** What the node's upstream DNS server knows. */
+    private readonly records: Map<string, string>,
   ) {}
 
   static async start(t: ExecutionContext, programs: string, haproxy: string): Promise<AcmeLab> {
+    const records = new Map<string, string>();
     const upstream = await DnsServer.start('127.0.0.1', 0, async (message) => {
       const query = readQuery(message);
-      return query && 'question' in query ? codeOnly({ ...query, code: NXDOMAIN }) : undefined;
+      if (!query || !('question' in query)) return undefined;
+      const address = records.get(query.name);
+      if (address === undefined) return codeOnly({ ...query, code: NXDOMAIN });
+      const answers = query.type === recordTypes.A ? [{ name: query.name, type: 'A' as const, address }] : [];
+      return writeAnswer(query, { code: 0, answers }, 1);
     });
     t.teardown(() => upstream.stop());
     const ports = { http: await freePort(), https: await freePort() };
@@ -51,12 +60,18 @@ export class AcmeLab {
       flags: ['--edge-ports', `${ports.http},${ports.https}`, '--dns-upstream', `127.0.0.1:${upstream.port}`],
       as: { env: { PATH: `${path.dirname(haproxy)}:${process.env['PATH']}` } },
     });
-    return new AcmeLab(troupe, ports, programs);
+    return new AcmeLab(troupe, ports, programs, records);
   }
 
-  /** Sets all that Pebble can resolve, in the format of /etc/hosts. */
-  setPublicDns(records: string): void {
-    writeFileSync(this.#fileOf('public-hosts'), records);
+  /** Adds public DNS records. Pebble reads them from its /etc/hosts. */
+  publish(names: readonly string[], address: string): void {
+    writeFileSync(this.#fileOf('public-hosts'), `${address} ${names.join(' ')}\n`);
+    for (const name of names) this.records.set(name, address);
+  }
+
+  /** Pebble resolves no name from now on, while cert-manager's self-check still passes. */
+  hideFromCa(): void {
+    writeFileSync(this.#fileOf('public-hosts'), '');
   }
 
   /** Returns the CA that signs Pebble's certificates. */
@@ -113,7 +128,7 @@ export class AcmeLab {
   async #startPebble(): Promise<void> {
     const tls = certificateFor(PEBBLE.host);
     writeFileSync(this.#fileOf('pebble.crt'), tls.chain);
-    this.setPublicDns('');
+    this.hideFromCa();
     const metadata = { name: 'pebble' };
     const data = { 'pebble.json': JSON.stringify({ pebble: PEBBLE_SETTINGS }), ...tls };
     const pod = aPod('pebble', {

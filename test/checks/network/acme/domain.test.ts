@@ -71,7 +71,7 @@ async function untilProblem(lab: AcmeLab, wanted: ProblemReason, text: RegExp): 
   ).find(matches)!;
 }
 
-/** The add-on comes after the stack, and the DNS record after both. */
+/** The add-on comes after the stack, and the DNS record after both. No command follows it. */
 async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: StackCli): Promise<void> {
   const k = lab.troupe.kubectl.in('shop');
   t.regex(await stack.deploy('shop', shop(0)), /shop\.example \(not ready\)[^]*cert-manager is not installed/);
@@ -84,13 +84,11 @@ async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: Stack
   await t.throwsAsync(k.apply(invalid), { message: /admission webhook "webhook\.cert-manager\.io" denied/ });
 
   await untilProblem(lab, 'ChallengeFailing', /The name does not resolve/);
-  const { advice } = await untilProblem(lab, 'CertificateNotIssued', /next attempt is due at \d/);
   const blocked = await stack.deploy('shop', shop(0));
   t.log(blocked);
-  t.regex(blocked, /does not resolve[^]*next attempt[^]*not all of its domains are ready/);
+  t.regex(blocked, /does not resolve[^]*repeated every 10 seconds[^]*not all of its domains are ready/);
   const { stdout: answer } = await k.run(`exec deployment/api -- nslookup -type=a ${HOST}.`);
-  lab.setPublicDns(`${/Address: ([\d.]+)\n/.exec(answer)![1]} ${HOST} ${ALIAS}\n`);
-  await lab.troupe.kubectl.ok(/`kubectl ([^`]+)`/.exec(advice)![1]!);
+  lab.publish([HOST, ALIAS], /Address: ([\d.]+)\n/.exec(answer)![1]!);
   const request = { ...PAGE, isTls: true, connection: { ca: await lab.readRoot(), rejectUnauthorized: true } };
   const read = () => requestProxy(lab.ports, request).then(({ body }) => body, String);
   await until(read, (body) => body === 'v0 ok', ISSUANCE_MS);
@@ -154,7 +152,7 @@ async function deployUnderLoad(t: ExecutionContext, lab: AcmeLab, stack: StackCl
     ISSUANCE_MS,
   );
   load.step = 'failed renewal';
-  lab.setPublicDns('');
+  lab.hideFromCa();
   await untilProblem(lab, 'CertificateRenewalFailed', /expires at [^]*next attempt is due/);
   await load.stop();
   t.log(`${load.requests} requests, ${load.bodies.size} versions, ${load.certificates.size} certificates`);

@@ -23,3 +23,11 @@ test("wrong settings, and an issuer that is not the add-on's, are refused", (t) 
   const foreign = { ...live, metadata: { ...live.metadata, labels: {} } };
   t.throws(() => acmeIssuer(foreign, settings), { message: /was not created by the add-on/ });
 });
+
+test('the wait replaces the self-check until it is switched off', (t) => {
+  const solverOf = (issuer: object) => (issuer as KubeObject)['spec'].acme.solvers[0];
+  const waiting = acmeIssuer(live, { wait: '1m' }) as KubeObject;
+  t.deepEqual(solverOf(acmeIssuer(waiting, {})), { ...solverOf(live), waitInsteadOfSelfCheck: '1m' });
+  t.is(solverOf(acmeIssuer(waiting, { wait: 'off' })).waitInsteadOfSelfCheck, undefined);
+  for (const wait of ['soon', '-1m']) t.throws(() => acmeIssuer(live, { wait }), { message: /--acme-wait/ });
+});
