@@ -44,13 +44,18 @@ export const constraintsOf = (scope: ServiceScope): INodeSelectorRequirement[] =
     (text, i) => convertConstraint(scope, text, scope.at('deploy', 'placement', 'constraints', i)) ?? [],
   );
 
-/** Only a preference, since a node of another architecture may emulate this one. */
-export function platformPreference({ service, notices, at }: ServiceScope): INodeSelectorRequirement | undefined {
+/** Returns `linux/ARCHITECTURE[/VARIANT]`, or undefined if the service names no architecture. */
+export function convertPlatform({ service, notices, at }: ServiceScope): string | undefined {
   const parts = service.platform?.toLowerCase().split('/') ?? [];
   if (parts[0] === 'windows') return notices.refuse('windows', at('platform'));
-  const architecture = parts[0] === 'linux' ? parts[1] : parts[0];
-  if (!architecture) return undefined;
-  return { key: ARCH_LABEL, operator: 'In', values: [ARCHITECTURES.get(architecture) ?? architecture] };
+  const [architecture, ...variant] = parts[0] === 'linux' ? parts.slice(1) : parts;
+  return architecture ? ['linux', ARCHITECTURES.get(architecture) ?? architecture, ...variant].join('/') : undefined;
+}
+
+/** Only a preference, since a node of another architecture may emulate this one. */
+export function platformPreference(scope: ServiceScope): INodeSelectorRequirement | undefined {
+  const architecture = convertPlatform(scope)?.split('/')[1];
+  return architecture === undefined ? undefined : { key: ARCH_LABEL, operator: 'In', values: [architecture] };
 }
 
 export function spreadOf(scope: ServiceScope): PodSpec['topologySpreadConstraints'] {

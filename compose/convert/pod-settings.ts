@@ -1,6 +1,7 @@
 /** Adds the annotations of schemas/stacks/pod-settings.ts to a workload. */
 import type { PodTemplateSpec } from '../../schemas/meta/object.js';
-import { RESTRICTIONS, RUN_ONCE, RUN_ONCE_REPLICAS_MAX, TMPFS_FLAGS } from '../../schemas/stacks/pod-settings.js';
+import { PLATFORM, RESTRICTIONS, RUN_ONCE, RUN_ONCE_REPLICAS_MAX, TMPFS_FLAGS } from '../../schemas/stacks/pod-settings.js';
+import { convertPlatform } from './constraints.js';
 import type { Manifest } from './conversion.js';
 import { volumeNameAt } from './mounts.js';
 import type { PlannedService } from './placement.js';
@@ -29,7 +30,17 @@ const annotated = <T extends Pick<PodTemplateSpec, 'metadata'>>(object: T, more:
   metadata: { ...object.metadata, annotations: { ...object.metadata?.annotations, ...more } },
 });
 
-export function withPodSettings(planned: PlannedService, workload: Manifest): Manifest {
+/** Only a Deployment passes its annotations on. */
+function withPlatform({ scope }: PlannedService, workload: Manifest): Manifest {
+  const platform = convertPlatform(scope);
+  if (platform === undefined) return workload;
+  if (workload.kind === 'Deployment') return annotated(workload, { [PLATFORM]: platform });
+  const spec = workload['spec'] as WorkloadSpec;
+  return { ...workload, spec: { ...spec, template: annotated(spec.template, { [PLATFORM]: platform }) } };
+}
+
+export function withPodSettings(planned: PlannedService, converted: Manifest): Manifest {
+  const workload = withPlatform(planned, converted);
   const spec = workload['spec'] as WorkloadSpec;
   const isDeployment = workload.kind === 'Deployment';
   const marked = isDeployment ? annotated(workload, { [RUN_ONCE]: String(isRunOnce(planned, spec)) }) : workload;

@@ -8,7 +8,7 @@ import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
-import { imageOf } from './template-references.js';
+import { imageOf, platformAnnotationOf } from './template-references.js';
 
 type Workload = Manifest | KubeObject;
 
@@ -66,7 +66,8 @@ export class ImageVolumes {
     const unknown = new Map(workloads.filter((one) => !this.of(one)).map((one) => [imageOf(one), one]));
     const inspections = [...unknown].map(async ([image, workload]) => {
       reporter.progress(`inspecting ${image} on a node`);
-      const result = await inspectOnNode(api, workload.metadata.name, templateOf(workload).spec!, deadlineMs);
+      const [spec, annotations] = [templateOf(workload).spec!, platformAnnotationOf(workload)];
+      const result = await inspectOnNode(api, { name: workload.metadata.name, spec, annotations }, deadlineMs);
       if (Array.isArray(result)) return void this.#byImage.set(image, result);
       this.#failed.add(image);
       reporter.warn(`cannot find the VOLUME paths of ${image}: ${result.cause}`);

@@ -22,7 +22,16 @@ export interface InspectionFailure {
   readonly isPullFailure?: boolean;
 }
 
-function inspectionPod(workload: string, { containers, affinity, securityContext }: PodSpec): Manifest {
+export interface Inspection {
+  /** Of the workload or its service. */
+  readonly name: string;
+  /** The first container has the image. */
+  readonly spec: PodSpec;
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+function inspectionPod({ name: workload, spec: given, annotations }: Inspection): Manifest {
+  const { containers, affinity, securityContext } = given;
   const { name, image, imagePullPolicy, resources, securityContext: own } = containers[0]!;
   const spec = {
     containers: [{ name, image, imagePullPolicy, resources, securityContext: own, command: ['/proc/no-command'] }],
@@ -33,24 +42,24 @@ function inspectionPod(workload: string, { containers, affinity, securityContext
     terminationGracePeriodSeconds: 0,
   };
   const metadata = {
-    name: `inspect-${hashOf(JSON.stringify([workload, spec]), 16)}`,
+    name: `inspect-${hashOf(JSON.stringify([workload, spec, annotations]), 16)}`,
     labels: { [INSPECTION]: 'true' },
-    annotations: containerOptionsAnnotation({ [name]: { keepUndeclaredVolumes: true } }),
+    annotations: { ...annotations, ...containerOptionsAnnotation({ [name]: { keepUndeclaredVolumes: true } }) },
   };
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec };
 }
 
-/** `spec` is the workload's. Returns the paths, or why they are unknown. */
+/** Returns the paths, or why they are unknown. */
 export async function inspectOnNode(
   api: StackApi,
-  workload: string,
-  spec: PodSpec,
+  inspection: Inspection,
   deadlineMs: number,
 ): Promise<string[] | InspectionFailure> {
+  const { spec } = inspection;
   // Without reservations, the pod fits beside the running version. A quota may require them.
   const light = { ...spec, containers: [{ ...spec.containers[0]!, resources: undefined }] };
-  let pod = await create(api, inspectionPod(workload, light));
-  if (typeof pod === 'string' && spec.containers[0]!.resources) pod = await create(api, inspectionPod(workload, spec));
+  let pod = await create(api, inspectionPod({ ...inspection, spec: light }));
+  if (typeof pod === 'string' && spec.containers[0]!.resources) pod = await create(api, inspectionPod(inspection));
   if (typeof pod === 'string') return { cause: pod };
   const listEvents = async () =>
     (await api.list('Event', { fieldSelector: `involvedObject.uid=${pod.metadata.uid}` })).items as Event[];

@@ -6,6 +6,7 @@ import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { isTerminating, serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
+import { imageOf, platformAnnotationOf } from './template-references.js';
 
 export interface PullContext {
   readonly api: StackApi;
@@ -36,15 +37,21 @@ export async function pullFirst(workloads: readonly Manifest[], context: PullCon
         imagePullPolicy === 'Always' || !(present.includes(image) || context.hasImage(node, image));
       return containersOf(spec)
         .filter(isPulled)
-        .map((container) => ({ service, node, image: container.image!, spec: { ...spec, containers: [container] } }));
+        .map((container) => ({
+          service,
+          node,
+          image: container.image!,
+          spec: { ...spec, containers: [container] },
+          annotations: container.image === imageOf(workload) ? platformAnnotationOf(workload) : {},
+        }));
     });
   });
   const paths = new Map<string, string[]>();
   const distinct = new Map(pulls.map((pull) => [`${pull.node} ${pull.image}`, pull]));
   const failures = await Promise.all(
-    [...distinct.values()].map(async ({ service, node, image, spec }) => {
+    [...distinct.values()].map(async ({ service, node, image, spec, annotations }) => {
       reporter.progress(`${service}: pulling ${image} on node ${node}`);
-      const result = await inspectOnNode(api, service, preferring(spec, node), deadlineMs);
+      const result = await inspectOnNode(api, { name: service, spec: preferring(spec, node), annotations }, deadlineMs);
       if (Array.isArray(result)) paths.set(image, result);
       else if (result.isPullFailure)
         return `service ${service} cannot pull ${image}, so nothing was changed: ${result.cause}`;

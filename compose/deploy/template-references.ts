@@ -1,5 +1,6 @@
 /** The image, Secrets, ConfigMaps and writable volumes that a workload's pods use. Pure. */
 import type { KubeObject, PodSpec } from '../../schemas/meta/object.js';
+import { PLATFORM } from '../../schemas/stacks/pod-settings.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { Manifest } from '../convert/conversion.js';
@@ -57,4 +58,10 @@ export function writesData(workload: Workload): boolean {
     imagePathsOf(workload).some((path) => !mounts.some(({ mountPath }) => mountPath === path)) ||
     replicaMountsOf(spec).length > 0
   );
+}
+
+/** The annotation with which another pod gets the same variant of the workload's image. */
+export function platformAnnotationOf(workload: Workload): Record<string, string> {
+  const platform = workload.metadata.annotations?.[PLATFORM] ?? templateOf(workload).metadata?.annotations?.[PLATFORM];
+  return platform ? { [PLATFORM]: platform } : {};
 }

@@ -12,6 +12,7 @@ import { TMPFS_FLAGS } from '../../schemas/stacks/pod-settings.js';
 import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import { escapeDollars } from '../convert/commands.js';
 import type { Manifest } from '../convert/conversion.js';
+import { platformAnnotationOf } from '../deploy/template-references.js';
 import { userOf } from '../convert/security.js';
 import type { Plan } from '../deploy/plan.js';
 import { serviceOf } from '../deploy/stack-objects.js';
@@ -75,6 +76,7 @@ export function oneOffObjects(project: Project, plan: Plan, run: OneOff): { pod:
     ...Object.fromEntries(notes),
     ...containerOptionsAnnotation({ [container.name]: options }),
     ...(tmpfsFlags && { [TMPFS_FLAGS]: tmpfsFlags }),
+    ...platformAnnotationOf(workload),
     [AWAIT_ATTACH]: 'true',
   };
   const pod = {

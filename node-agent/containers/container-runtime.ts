@@ -163,6 +163,8 @@ export interface ContainerSpec {
   readonly image: string;
   /** The image as the pod names it. */
   readonly imageName?: string | undefined;
+  /** Selects a variant of the image, such as `linux/amd64`. */
+  readonly platform?: string | undefined;
   readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly workingDir?: string;
@@ -251,6 +253,8 @@ export interface ImageInfo {
   readonly healthcheck?: ImageHealthcheck;
   /** The paths that it declares with VOLUME. */
   readonly volumes?: readonly string[];
+  /** The node has it only for other platforms than the requested one. */
+  readonly lacksPlatform?: true;
 }
 
 /** An image's HEALTHCHECK. Zero stands for the default. */
@@ -376,13 +380,15 @@ export interface ContainerRuntime {
   /** The volumes that the runtime created for the image, and deletes with the container. */
   listAnonymousVolumes?(id: string): Promise<readonly AnonymousVolume[]>;
 
-  image(reference: string): Promise<ImageInfo | undefined>;
+  /** Here and in `pullImage`, only Docker and Podman can select another `platform` than the machine's. */
+  image(reference: string, platform?: string): Promise<ImageInfo | undefined>;
   /** Has no total timeout. `silenceMs` overrides how long the pull may report no progress. */
   pullImage(
     reference: string,
     auth: RegistryAuth | undefined,
     onProgress?: (text: string) => void,
     silenceMs?: number,
+    platform?: string,
   ): Promise<ImageInfo>;
   /** Returns the node's credentials from `docker login`, credential helpers and credential providers. */
   logins?(reference: string): Promise<NodeLogins | undefined>;

@@ -298,8 +298,8 @@ export class DockerRuntime implements ContainerRuntime {
     this.removalHooks = hooks;
   }
 
-  image(reference: string) {
-    return this.images.find(reference);
+  image(reference: string, platform?: string) {
+    return this.images.find(reference, platform);
   }
 
   async logins(reference: string) {
@@ -311,8 +311,9 @@ export class DockerRuntime implements ContainerRuntime {
     auth: RegistryAuth | undefined,
     onProgress?: (text: string) => void,
     silenceMs?: number,
+    platform?: string,
   ) {
-    return this.images.pull(reference, auth, onProgress, silenceMs);
+    return this.images.pull(reference, auth, onProgress, silenceMs, platform);
   }
 
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void> {

@@ -50,8 +50,14 @@ export function assertSupported({ cdiDevices, security, mounts }: ContainerSpec,
 }
 
 /** Returns a warning for each option of a Compose service that the runtime does not apply. */
-export function findIgnoredOptions({ init, ulimits, stopSignal }: ContainerSpec, hasStopSignal: boolean): string[] {
-  const given = { init, ulimits: Object.keys(ulimits ?? {}).length, stopSignal: !hasStopSignal && stopSignal };
+export function findIgnoredOptions({ init, ulimits, stopSignal, platform }: ContainerSpec, hasStopSignal: boolean): string[] {
+  const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
+  const given = {
+    init,
+    ulimits: Object.keys(ulimits ?? {}).length,
+    stopSignal: !hasStopSignal && stopSignal,
+    platform: platform && platform.split('/')[1] !== architecture,
+  };
   return Object.entries(given).flatMap(([name, value]) =>
     value ? `the container option ${name} is ignored, because this node's runtime has no such setting` : [],
   );

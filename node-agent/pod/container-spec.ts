@@ -1,6 +1,7 @@
 /** Translates a container of a pod spec into the spec that the runtime creates. Pure. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../schemas/meta/quantity.js';
+import { platformOf } from '../../schemas/stacks/pod-settings.js';
 import { CONTAINER_OPTIONS } from '../../schemas/stacks/container-options.js';
 import { cpuQuotaOf, cpuSharesOf } from '../cgroups/cgroup-parent.js';
 import type {
@@ -58,6 +59,7 @@ export function containerSpec(pod: Pod, container: Container, inputs: ContainerI
   const args = expanded(container.args);
   const options = optionsOf(pod, container);
   const { init, ulimits, stopSignal, user } = options;
+  const platform = inputs.image.lacksPlatform ? undefined : platformOf(pod, container);
   return {
     pod: identityOf(pod),
     name: container.name,
@@ -65,6 +67,7 @@ export function containerSpec(pod: Pod, container: Container, inputs: ContainerI
     attempt: inputs.attempt,
     image: inputs.image.id,
     imageName: container.image,
+    ...(platform && { platform }),
     ...(command?.length ? { command } : {}),
     ...(args?.length ? { args } : {}),
     ...(container.workingDir ? { workingDir: container.workingDir } : {}),

@@ -16,6 +16,7 @@ import { pullWithAnyAuth } from './pull-attempts.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { findPausedStatus } from './pod-pause.js';
 import { StartError } from './start-error.js';
+import { platformOf } from '../../schemas/stacks/pod-settings.js';
 import { isSpare } from '../../schemas/kinds/pod/spares.js';
 
 /** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
@@ -49,8 +50,9 @@ export async function ensureImage(
     event('Warning', 'InspectFailed', message);
     throw new StartError('InvalidImageName', message, agentLimits.backOffMs);
   }
-  const present = await services.runtime.image(reference);
-  if (present && policy !== 'Always' && (await grantAccess(services, pod, reference, present))) {
+  const present = await services.runtime.image(reference, platformOf(pod, container));
+  const mustPull = policy === 'Always' || (present?.lacksPlatform && policy !== 'Never');
+  if (present && !mustPull && (await grantAccess(services, pod, reference, present))) {
     event(
       'Normal',
       'Pulled',
@@ -135,7 +137,7 @@ async function pull(
   event('Normal', 'Pulling', `Pulling image "${reference}"`);
   const startedMs = services.clock.monotonic();
   try {
-    const pulled = await download(services, pod, reference, cached !== undefined);
+    const pulled = await download(services, pod, container, cached !== undefined);
     const { image } = pulled;
     const took = goDuration(services.clock.monotonic() - startedMs);
     event(
@@ -172,7 +174,8 @@ interface Pulled {
   readonly by: string | undefined;
 }
 
-async function download(services: ImageServices, pod: Pod, reference: string, hasCached: boolean): Promise<Pulled> {
+async function download(services: ImageServices, pod: Pod, container: Container, hasCached: boolean): Promise<Pulled> {
+  const [reference, platform] = [container.image ?? '', platformOf(pod, container)];
   const secrets = await secretsOf(services, pod, (missing) => {
     const reason = 'Unable to retrieve some image pull secrets';
     const message = `${reason} (${missing.join(', ')}); attempting to pull the image may not succeed.`;
@@ -181,6 +184,6 @@ async function download(services: ImageServices, pod: Pod, reference: string, ha
   const silenceMs = services.isInSite?.() ? SITE_PULL_SILENCE_MS : undefined;
   // A container that can restart from its local image must not wait for one timeout per credential.
   const isFinal = (error: unknown) => hasCached && isRegistryUnreachable(error);
-  const { image, podAuth } = await pullWithAnyAuth(services.runtime, { reference, secrets, silenceMs, isFinal });
+  const { image, podAuth } = await pullWithAnyAuth(services.runtime, { reference, secrets, silenceMs, platform, isFinal });
   return { image, by: podAuth && hashOf(podAuth) };
 }

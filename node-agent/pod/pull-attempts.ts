@@ -17,6 +17,7 @@ export interface PullRequest {
   readonly reference: string;
   readonly secrets: readonly Secret[];
   readonly silenceMs: number | undefined;
+  readonly platform?: string | undefined;
   /** Whether an error makes further attempts pointless. */
   readonly isFinal: (error: unknown) => boolean;
 }
@@ -42,7 +43,7 @@ function distinctLogins(): (auth: RegistryAuth) => boolean {
  */
 export async function pullWithAnyAuth(
   runtime: Pick<ContainerRuntime, 'pullImage' | 'logins'>,
-  { reference, secrets, silenceMs, isFinal }: PullRequest,
+  { reference, secrets, silenceMs, platform, isFinal }: PullRequest,
 ): Promise<PullResult> {
   const isUntried = distinctLogins();
   const own = authsFor(reference, secrets).filter(isUntried);
@@ -62,7 +63,7 @@ export async function pullWithAnyAuth(
   }
   for await (const auth of candidates()) {
     try {
-      const image = await runtime.pullImage(reference, auth, undefined, silenceMs);
+      const image = await runtime.pullImage(reference, auth, undefined, silenceMs, platform);
       return { image, podAuth: auth && own.includes(auth) ? auth : undefined };
     } catch (error) {
       if (!(error instanceof RuntimeError) || error.kind === 'unavailable') throw error;

@@ -2,13 +2,15 @@
  * Annotations that a stack's pods get from their Deployment, by way of its ReplicaSet. In the pod template, they would
  * replace the pods of every stack that an earlier release deployed.
  */
-import type { ObjectMeta, Pod } from '../meta/object.js';
+import type { Container, ObjectMeta, Pod } from '../meta/object.js';
 
 /** `true` or `false`: whether the container has done its work once it exits with 0. */
 export const RUN_ONCE = 'stack.troupe.dev/run-once';
 /** The mount flags of volumes in memory: `VOLUME=nosuid,nodev VOLUME=noexec`. */
 export const TMPFS_FLAGS = 'stack.troupe.dev/tmpfs-flags';
-export const POD_SETTINGS = [RUN_ONCE, TMPFS_FLAGS];
+/** The platform for which the service's image is pulled and run, such as `linux/amd64` or `linux/arm/v6`. */
+export const PLATFORM = 'stack.troupe.dev/platform';
+export const POD_SETTINGS = [RUN_ONCE, TMPFS_FLAGS, PLATFORM];
 
 /** On a ReplicaSet: its generation, followed by the UIDs of the pods that have completed since. */
 export const COMPLETED_PODS = 'stack.troupe.dev/completed-pods';
@@ -29,6 +31,13 @@ interface Annotated {
 }
 
 export const runsOnce = ({ metadata }: Annotated): boolean => metadata.annotations?.[RUN_ONCE] === 'true';
+
+/** Undefined for the further images of a pod, such as those of its debug containers and image volumes. */
+export function platformOf({ metadata, spec }: Pod, { name, image }: Container): string | undefined {
+  const platform = metadata.annotations?.[PLATFORM];
+  // The image of the pod's next version is pulled without a container's name.
+  return platform && (name === '' || image === spec.containers[0]!.image) ? platform : undefined;
+}
 
 export const hasCompleted = (status: Pod['status']): boolean =>
   status?.containerStatuses?.[0]?.state?.waiting?.reason === COMPLETED;

@@ -146,6 +146,7 @@ export function containerOptions(
   return {
     name: containerNameOf(spec),
     Image: spec.image,
+    ...(spec.platform && { platform: spec.platform }),
     ...(spec.command?.length ? { Entrypoint: [...spec.command] } : {}),
     ...(spec.args?.length ? { Cmd: [...spec.args] } : {}),
     ...(spec.workingDir ? { WorkingDir: spec.workingDir } : {}),

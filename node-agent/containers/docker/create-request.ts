@@ -1,4 +1,4 @@
-/** Creates a container, with only the name in the URL. */
+/** Creates a container, with only the name and the platform in the URL. */
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 
@@ -12,11 +12,11 @@ export interface Created {
  * dockerode's own method drops the warnings, and also puts all options into the URL. The engine rejects a URL of 1 MB,
  * and environments can be that large.
  */
-export function requestCreate(docker: Docker, { name = '', ...body }: ContainerCreateOptions): Promise<Created> {
+export function requestCreate(docker: Docker, { name = '', platform, ...body }: ContainerCreateOptions): Promise<Created> {
   const request = {
     path: '/containers/create?',
     method: 'POST',
-    options: { _query: { name }, _body: body },
+    options: { _query: { name, ...(platform && { platform }) }, _body: body },
     statusCodes: { 200: true, 201: true },
   };
   return new Promise((resolve, reject) =>

@@ -11,6 +11,7 @@ import { type HealthConfig, healthcheckOf } from '../image-healthcheck.js';
 import { PULL_SILENCE_MS, pullErrorOf, stalledPullError } from '../pull-error.js';
 import { dockerServerOf } from '../registry-pattern.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
+import { hasPlatform } from './image-platform.js';
 import { jsonLines } from './json-lines.js';
 import { type PullProgress, PullWatch } from './pull-watch.js';
 
@@ -18,6 +19,13 @@ interface PullLine extends PullProgress {
   readonly errorDetail?: { readonly message?: string };
   /** Deprecated since API version 1.48. */
   readonly error?: string;
+}
+
+interface PullOptions {
+  readonly auth: RegistryAuth | undefined;
+  readonly onProgress: ((text: string) => void) | undefined;
+  readonly silenceMs: number;
+  readonly platform: string | undefined;
 }
 
 const listOf = (value: string | readonly string[] | null | undefined) =>
@@ -66,19 +74,26 @@ export class DockerImages {
   }
 
   /** Podman stores an image that was built or loaded without a registry as `localhost/NAME`, and prefers that one. */
-  async find(text: string): Promise<ImageInfo | undefined> {
+  async find(text: string, platform?: string): Promise<ImageInfo | undefined> {
     const isShort =
       parseImageReference(text)?.domain === 'docker.io' && !/^(sha256:|(index\.)?docker\.io\/)/.test(text);
-    const local = isShort && (await this.engine.isPodman()) ? await this.findExactly(`localhost/${text}`) : undefined;
-    return local ?? this.findExactly(text);
+    const local = isShort && (await this.engine.isPodman()) ? await this.findExactly(`localhost/${text}`, platform) : undefined;
+    return local ?? this.findExactly(text, platform);
   }
 
-  private async findExactly(text: string): Promise<ImageInfo | undefined> {
+  private async findExactly(text: string, platform?: string): Promise<ImageInfo | undefined> {
     // Use the full name, because Docker would also match a short one as a prefix of an image ID.
     const reference = parseImageReference(text);
     const name = reference && !text.startsWith('sha256:') ? formatImageReference(reference) : text;
     const found = await this.engine.find((docker) => docker.getImage(name).inspect());
-    if (!found || !(await this.engine.isPodman())) return found && infoOf(found);
+    if (!found) return undefined;
+    const info = await this.describe(found);
+    const isSuitable = platform === undefined || (await hasPlatform(this.engine, found, platform));
+    return isSuitable ? info : { ...info, lacksPlatform: true };
+  }
+
+  private async describe(found: ImageInspectInfo): Promise<ImageInfo> {
+    if (!(await this.engine.isPodman())) return infoOf(found);
     // Only Podman's own API reports an image's HEALTHCHECK.
     const { queryLibpod } = await import('./podman.js');
     return infoOf(found, await queryLibpod<HealthConfig>(this.engine, `/images/${found.Id}/json`));
@@ -93,11 +108,12 @@ export class DockerImages {
     auth: RegistryAuth | undefined,
     onProgress?: (text: string) => void,
     silenceMs = PULL_SILENCE_MS,
+    platform?: string,
   ): Promise<ImageInfo> {
-    const key = JSON.stringify([text, auth]);
+    const key = JSON.stringify([text, auth, platform]);
     const running = this.pulling.get(key);
     if (running) return running;
-    const pull = this.pullOnce(text, auth, silenceMs, onProgress).finally(() => this.pulling.delete(key));
+    const pull = this.pullOnce(text, { auth, onProgress, silenceMs, platform }).finally(() => this.pulling.delete(key));
     this.pulling.set(key, pull);
     return pull;
   }
@@ -116,17 +132,12 @@ export class DockerImages {
     await this.engine.find((docker) => docker.getImage(name).remove({ force: false, noprune: true }));
   }
 
-  private async pullOnce(
-    text: string,
-    auth: RegistryAuth | undefined,
-    silenceMs: number,
-    onProgress?: (text: string) => void,
-  ) {
+  private async pullOnce(text: string, options: PullOptions) {
     const reference = parseImageReference(text);
     if (!reference) throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
-    if (reference.digest) await this.confirmAccess(reference, auth);
-    await this.download(reference, auth, silenceMs, onProgress);
-    const image = await this.findExactly(text);
+    if (reference.digest) await this.confirmAccess(reference, options.auth);
+    await this.download(reference, options);
+    const image = await this.findExactly(text, options.platform);
     if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found in Docker after it was pulled`);
     return image;
   }
@@ -148,14 +159,12 @@ export class DockerImages {
 
   private async download(
     { domain, path, tag, digest }: ImageReference,
-    auth: RegistryAuth | undefined,
-    silenceMs: number,
-    onProgress?: (text: string) => void,
+    { auth, onProgress, silenceMs, platform }: PullOptions,
   ) {
     const stopped = new AbortController();
     const watched = this.watch.begin(() => stopped.abort(), silenceMs);
     try {
-      const options = { fromImage: `${domain}/${path}`, tag: digest ?? tag };
+      const options = { fromImage: `${domain}/${path}`, tag: digest ?? tag, ...(platform && { platform }) };
       // The response begins with its first line, which a queued pull may send late. The watch sets the deadline.
       const stream = await this.engine.call(
         (docker) => docker.createImage(authOf(auth, domain) ?? {}, { ...options, abortSignal: stopped.signal }),

@@ -3,7 +3,8 @@
  * and as many MB of padding as its name ends with, such as `shop-70`. Images with other names do not exist.
  *
  * The first download of an image named `stalls…` stops halfway. A line of input moves all tags to new images. With
- * `bearer`, clients exchange the login for a token, and the password also serves as an identity token.
+ * `bearer`, clients exchange the login for a token, and the password also serves as an identity token. An image named
+ * `foreign…` exists only for the other of amd64 and arm64, but runs here, as if that were emulated.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -13,6 +14,7 @@ import { tarArchive } from '../../../node-agent/containers/tar-archive.js';
 
 const TYPES = {
   manifest: 'application/vnd.docker.distribution.manifest.v2+json',
+  list: 'application/vnd.docker.distribution.manifest.list.v2+json',
   config: 'application/vnd.docker.container.image.v1+json',
   layer: 'application/vnd.docker.image.rootfs.diff.tar',
 } as const;
@@ -38,10 +40,15 @@ function make(name: string): string {
   );
   if (name.startsWith('stalls')) stalling.add(layer.digest);
   const rootfs = { type: 'layers', diff_ids: [layer.digest] };
-  const about = { architecture: process.arch === 'arm64' ? 'arm64' : 'amd64', os: 'linux', config: {}, rootfs };
+  const isForeign = name.startsWith('foreign');
+  const platform = { architecture: (process.arch === 'arm64') === isForeign ? 'amd64' : 'arm64', os: 'linux' };
+  const about = { ...platform, config: {}, rootfs };
   const config = keep(TYPES.config, Buffer.from(JSON.stringify(about)));
   const manifest = { schemaVersion: 2, mediaType: TYPES.manifest, config, layers: [layer] };
-  return keep(TYPES.manifest, Buffer.from(JSON.stringify(manifest))).digest;
+  const kept = keep(TYPES.manifest, Buffer.from(JSON.stringify(manifest)));
+  if (!isForeign) return kept.digest;
+  const list = { schemaVersion: 2, mediaType: TYPES.list, manifests: [{ ...kept, platform }] };
+  return keep(TYPES.list, Buffer.from(JSON.stringify(list))).digest;
 }
 
 function digestOf(name: string): string {

@@ -4,8 +4,10 @@ import test from 'ava';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
 import { onCluster, type OnCluster } from '../../harness/cluster/on-cluster.js';
+import { freePort } from '../../harness/cluster/nats-server.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
 import { until } from '../../harness/deadlines.js';
+import { startImageRegistry } from '../../harness/servers/start-image-registry.js';
 
 const check: OnCluster =
   process.geteuid?.() === 0
@@ -83,4 +85,16 @@ check("a container has Docker's mounts, variables and published ports", async (t
       ),
     (text) => text === '1\n',
   );
+});
+
+check("an image that exists only for the service's platform is pulled, also for an update", async (t, { troupe }) => {
+  const registry = await startImageRegistry(await freePort());
+  t.teardown(() => registry.stop());
+  const platform = process.arch === 'arm64' ? 'linux/amd64' : 'linux/arm64';
+  // The command cannot use the engine, so the node makes every pull.
+  const stack = new StackCli(troupe.kubeconfig, undefined, { DOCKER_HOST: `unix://${troupe.dataDirectory}/none.sock` });
+  for (const name of ['foreign-a-0', 'foreign-b-0']) {
+    const db = { image: `${registry.host}/${name}`, platform, init: true, command: '/busybox sleep 9999' };
+    t.regex(await stack.deploy('foreign', { services: { db } }), /^Stack foreign is ready/m);
+  }
 });

@@ -3,6 +3,7 @@ import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.
 import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
+import { PLATFORM } from '../../../../schemas/stacks/pod-settings.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('if a pull fails but the image is on the node, the error explains how to use the local image', async (t) => {
@@ -118,7 +119,7 @@ test('only a node in a site allows a pull more time without progress than the ru
   const runtime = { image: async () => undefined, pullImage };
   for (const isInSite of [() => false, () => true]) {
     const services = { clock: new ManualClock(), event: () => {}, recordPull: async () => {}, runtime, isInSite };
-    await ensureImage(services as never, { spec: {} } as never, { name: 'c', image: 'shop' }, new RestartBackOff());
+    await ensureImage(services as never, { metadata: {}, spec: {} } as never, { name: 'c', image: 'shop' }, new RestartBackOff());
   }
   t.deepEqual(limits, [undefined, 900_000]);
 });
@@ -154,4 +155,23 @@ test('a Secret whose login was rotated keeps its access to an image while the re
   await t.throwsAsync(start('stranger', 'rotated'), { message: /^connection refused/ });
   await t.throwsAsync(start('first', 'ann', 'other.example'), { message: /^connection refused/ });
   for (let copy = 0; copy < 120; copy++) await start(`copy-${copy}`, 'ann');
+});
+
+test("the service's image is pulled again if the node has it only for another platform", async (t) => {
+  const pulls: unknown[] = [];
+  const services = {
+    clock: new ManualClock(),
+    event() {},
+    recordPull() {},
+    requiredCredentials: async () => undefined,
+    runtime: {
+      image: async (_reference: string, platform?: string) => (platform ? { lacksPlatform: true } : {}),
+      pullImage: async (...args: unknown[]) => ({ id: String(pulls.push([args[0], args[4]])) }),
+    },
+  };
+  const main = { name: 'db', image: 'db:1' };
+  const pod = { metadata: { annotations: { [PLATFORM]: 'linux/amd64' } }, spec: { containers: [main] } };
+  for (const container of [main, { ...main, imagePullPolicy: 'Never' as const }, { name: 'debug', image: 'tools:1' }])
+    await ensureImage(services as never, pod as never, container, new RestartBackOff());
+  t.deepEqual(pulls, [['db:1', 'linux/amd64']]);
 });

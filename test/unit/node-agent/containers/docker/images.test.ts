@@ -20,3 +20,17 @@ test("a login is addressed to the image's registry, whichever pattern has select
   await images.pull('team/app', { serverAddress: 'docker.io', username: 'ann' });
   t.deepEqual(addresses, ['eu.shop.example:5000', 'https://index.docker.io/v1/']);
 });
+
+test('an image has a platform if it was built for it, or if the store has that variant too', async (t) => {
+  const variantFor = (architecture: string, Available: boolean) => ({ Available, ImageData: { Platform: { architecture } } });
+  const listImages = async () => [{ Id: 'i', Manifests: [variantFor('amd64', true), variantFor('s390x', false)] }];
+  const engine = {
+    call: (use: (docker: object) => unknown) => use({ listImages }),
+    find: async () => ({ Id: 'i', Architecture: 'arm', Variant: 'v7' }),
+    isPodman: async () => false,
+  };
+  const images = new DockerImages(engine as unknown as Engine, new ManualClock());
+  for (const platform of [undefined, 'linux/arm', 'linux/arm/v7', 'linux/amd64'])
+    t.is((await images.find('db', platform))!.lacksPlatform, undefined, platform);
+  for (const platform of ['linux/arm/v6', 'linux/s390x']) t.true((await images.find('db', platform))!.lacksPlatform);
+});
