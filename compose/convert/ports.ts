@@ -35,6 +35,12 @@ const isCovered = (port: Port, all: readonly Port[]): boolean =>
       !addressOf(other) && (['target', 'published', 'protocol'] as const).every((key) => other[key] === port[key]),
   );
 
+/** Compose adds an override's entries to the earlier ones, although its author usually means to restrict the port. */
+function dropCovered({ notices }: ServiceScope, { host_ip: address, published, target }: Port, path: KeyPath): [] {
+  if (address !== '::') notices.warn('public-port', path, published ?? String(target));
+  return [];
+}
+
 function planPort(scope: ServiceScope, source: Port, path: KeyPath): PlannedPort | undefined {
   const { service, mode, notices } = scope;
   const { target } = source;
@@ -83,7 +89,7 @@ export function planPorts(scope: ServiceScope): PlannedPort[] {
   if (ports.length > PORTS_MAX) return notices.refuse('too-many', at('ports'), `${PORTS_MAX} published ports`) ?? [];
 
   const planned = ports.flatMap((port, i) =>
-    isCovered(port, ports) ? [] : (planPort(scope, port, at('ports', i)) ?? []),
+    isCovered(port, ports) ? dropCovered(scope, port, at('ports', i)) : (planPort(scope, port, at('ports', i)) ?? []),
   );
   const unique = distinct(planned, (port) => `${targetKey(port)} ${port.published} ${port.hostIP}`);
   const serviceNames = new Map<string, string>();

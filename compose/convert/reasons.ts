@@ -26,6 +26,8 @@ export const WARNINGS = {
   'not-applicable': 'ignored, because the service %s',
   'second-port': 'a pod can publish container port %s only once, so this entry uses a LoadBalancer Service',
   'second-address': 'ignored, because a pod can publish container port %s only once',
+  'public-port':
+    'port %s stays open on all addresses, because another entry publishes it there; remove that entry, or write `ports: !override`',
   'shared-name': '%s also names a service on another network, and resolves to both',
   'private-network': 'the stack that owns %s must declare it with attachable: true',
   'external-link': 'ignored; a name from another stack resolves if both services join an external network',

@@ -93,6 +93,7 @@ const warned: Cases = [
   ['label', web('labels: {network.stack.troupe.dev/back: "true"}')],
   ['unsafe-sysctl', web('sysctls: {net.core.somaxconn: 1024}')],
   ['not-applicable', web('network_mode: host, ports: ["80:80"]')],
+  ['public-port', web('ports: ["8090:80", "127.0.0.1:8090:80"]')],
   ['second-port', web('ports: ["80:80", "8080:80"]')],
   ['second-address', web('ports: ["127.0.0.1:80:80", "[::1]:80:80"]')],
   ['shared-name', web('hostname: db', '  db: {image: db, networks: [back]}\nnetworks: {back: }')],
