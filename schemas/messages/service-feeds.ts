@@ -9,6 +9,7 @@ import { announcerOf, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
 import { IMPORT_LABEL, SOURCE_CLUSTER_LABEL } from '../multicluster/multicluster-service.js';
 import { ipText, parseIp } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
+import { stackOf } from '../stacks/stack-labels.js';
 import { hasAllPorts, type StackNames, stackNamesOf } from '../stacks/service-address.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
@@ -47,6 +48,8 @@ export interface ServiceItem {
   /** The cluster IPs are forwarded on every port and protocol, and `ports` is a placeholder. */
   readonly allPorts?: true;
   readonly stackNames?: StackNames;
+  /** A load balancer for the published ports of a stack's service. */
+  readonly isPublished?: true;
 }
 
 export interface ServicePortItem {
@@ -97,6 +100,7 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
     if (item && service.metadata.labels?.[PROXY_NAME_LABEL] !== undefined) return { ...item, hasOtherProxy: true };
     const imports = service.metadata.labels?.[IMPORT_LABEL];
     if (item && imports) return { ...item, imports };
+    if (item?.type === 'LoadBalancer' && stackOf(service) !== undefined) return { ...item, isPublished: true };
     if (item?.type !== 'ClusterIP') return item;
     const stackNames = stackNamesOf(service.metadata);
     if (stackNames) return { ...item, stackNames };

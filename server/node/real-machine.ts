@@ -279,6 +279,8 @@ export async function startRealMachine(
     };
   });
   guarded?.follow(agent.feeds);
+  // In a shared cluster, whoever may create a Service could take the loopback ports of every node's servers.
+  if (network && !deps.isMultiNode && !inContainer) hostPorts?.followPublishedPorts(agent.feeds);
   ingressProxy.follow(agent, deps.ingressProxy?.isOff);
   await plugins?.resume();
   const isUndecided = deps.network === 'undecided';

@@ -1,4 +1,4 @@
-/** Relays TCP connections from host ports on ::1, which the kernel cannot forward, while the agent runs. */
+/** Relays TCP connections from ports on a loopback address that the kernel does not forward, while the agent runs. */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '../../../runtime/process/logger.js';
@@ -8,6 +8,21 @@ import { hostIpOf } from './port-table.js';
 /** Bound the agent's file descriptors. A connection takes two. */
 const PORTS_MAX = 256;
 const CONNECTIONS_MAX = 4_096;
+
+export interface RelayedPort {
+  readonly hostPort: number;
+  /** Where connections go. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Returns the host ports that must also answer on ::1. */
+export const ipv6LoopbackPortsOf = (open: readonly OpenPorts[]): RelayedPort[] =>
+  open.flatMap(({ addresses: [host], ports }) =>
+    ports
+      .filter((port) => port.relaysLoopback && port.protocol === 'TCP' && ['', '::', '::1'].includes(hostIpOf(port)!))
+      .flatMap(({ hostPort, containerPort: port }) => (host ? { hostPort, host, port } : [])),
+  );
 
 interface Listener {
   readonly server: Server;
@@ -19,23 +34,18 @@ export class LoopbackRelay {
   readonly #listeners = new Map<number, Listener>();
   #connections = 0;
 
-  constructor(private readonly logger: Logger) {}
+  constructor(
+    readonly address: string,
+    private readonly logger: Logger,
+  ) {}
 
   has(hostPort: number): boolean {
     return this.#listeners.has(hostPort);
   }
 
-  /** Calls must not overlap. A port that cannot be opened is tried again by the next one. The last sandbox wins. */
-  async update(open: readonly OpenPorts[]): Promise<void> {
-    const wanted = new Map(
-      open.flatMap(({ addresses: [host], ports }) =>
-        ports
-          .filter(
-            (port) => port.relaysLoopback && port.protocol === 'TCP' && ['', '::', '::1'].includes(hostIpOf(port)!),
-          )
-          .flatMap(({ hostPort, containerPort: port }) => (host ? [[hostPort, { host, port }] as const] : [])),
-      ),
-    );
+  /** Calls must not overlap. A port that cannot be opened is tried again by the next one. The last entry wins. */
+  async update(ports: readonly RelayedPort[]): Promise<void> {
+    const wanted = new Map(ports.map((one) => [one.hostPort, one]));
     for (const [hostPort, { server, host, clients }] of this.#listeners) {
       if (wanted.get(hostPort)?.host === host) continue;
       this.#listeners.delete(hostPort);
@@ -66,9 +76,9 @@ export class LoopbackRelay {
     });
     server.on('error', ({ code, message }: NodeJS.ErrnoException) => {
       const lacksIpv6 = code === 'EADDRNOTAVAIL' || code === 'EAFNOSUPPORT';
-      if (!lacksIpv6) this.logger.warn({ error: message }, 'failed to serve a host port on ::1');
+      if (!lacksIpv6) this.logger.warn({ error: message }, `failed to serve a published port on ${this.address}`);
     });
-    await once(server.listen(hostPort, '::1'), 'listening').then(
+    await once(server.listen(hostPort, this.address), 'listening').then(
       () => this.#listeners.set(hostPort, { server, host, clients }),
       () => undefined,
     );

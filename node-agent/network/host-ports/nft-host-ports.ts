@@ -4,14 +4,18 @@ import { networkInterfaces } from 'node:os';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
+import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { PortMapping } from '../../containers/container-runtime.js';
 import type { HostPorts, OpenPorts } from '../../containers/host-ports.js';
+import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { runExecutable } from '../executables.js';
 import { machineRoutes } from '../machine-routes.js';
 import { listeningPorts } from '../services/listening-ports.js';
 import { deleteStaleFlows } from '../services/stale-flows.js';
 import { addressesOf, hostIpOf, portTableText } from './port-table.js';
-import type { LoopbackRelay } from './loopback-relay.js';
+import { publishedPortsOf } from './published-ports.js';
+import type { LoopbackRelay, RelayedPort } from './loopback-relay.js';
 
 /** The rules are reloaded periodically, because a firewall reload may remove them. */
 const RETRY_MS = 30_000;
@@ -22,8 +26,10 @@ export class NftHostPorts implements HostPorts {
   #isLoaded = false;
   #working: Promise<void> = Promise.resolve();
   #retryTimer: Timer | undefined;
+  #relayTimer: Timer | undefined;
   #isStopped = false;
-  #relay: LoopbackRelay | undefined;
+  #published: readonly RelayedPort[] = [];
+  #relays: readonly [four: LoopbackRelay, six: LoopbackRelay] | undefined;
 
   constructor(
     private readonly table: string,
@@ -36,8 +42,8 @@ export class NftHostPorts implements HostPorts {
       const name = `${port.hostPort}/${port.protocol}`;
       if (hostIpOf(port) === undefined)
         throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is not a valid IP address`);
-      const isRelayed = this.#relay?.has(port.hostPort);
-      const addresses = addressesOf(port, machineAddresses()).filter((address) => !isRelayed || address !== '::1');
+      const relayed = this.#relays?.filter((relay) => relay.has(port.hostPort)).map(({ address }) => address) ?? [];
+      const addresses = addressesOf(port, machineAddresses()).filter((address) => !relayed.includes(address));
       if ((await listeningPorts(addresses)).has(name))
         throw new Error(`hostPort ${name}: address already in use by another process on this node`);
     }
@@ -55,6 +61,19 @@ export class NftHostPorts implements HostPorts {
     return wasOpen;
   }
 
+  /** Also serves the ports of stacks' load balancers on localhost. A host port takes precedence. */
+  followPublishedPorts(feeds: Pick<FeedSubscriptions, 'subscribe'>): void {
+    const services = feeds.subscribe(serviceFeed);
+    const update = (): void => {
+      const published = publishedPortsOf(services.items.values());
+      if (deepEqual(published, this.#published)) return;
+      this.#published = published;
+      this.#relayAgain();
+    };
+    services.onChange(update);
+    update();
+  }
+
   apply(): Promise<void> {
     const applied = this.#working.then(() => (this.#isLoaded || this.#isStopped ? undefined : this.#load()));
     this.#working = applied.catch(() => void (this.#isLoaded = false));
@@ -65,7 +84,8 @@ export class NftHostPorts implements HostPorts {
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#working;
-    await this.#relay?.update([]);
+    for (const relay of this.#relays ?? []) await relay.update([]);
+    this.#relayTimer?.cancel();
     this.#retryTimer?.cancel();
   }
 
@@ -76,9 +96,7 @@ export class NftHostPorts implements HostPorts {
     if (open.length > 0) this.#retryTimer = this.clock.after(RETRY_MS, () => this.#loadAgain());
     const again = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
     await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${again}${portTableText(this.table, open)}\n` : again);
-    if (open.some(({ ports }) => ports.some(({ relaysLoopback }) => relaysLoopback)))
-      this.#relay ??= new (await import('./loopback-relay.js')).LoopbackRelay(this.logger);
-    await this.#relay?.update(open);
+    await this.#relay(open);
     if (open.length === 0) return;
     await allowLocalhostAccess(open);
     await deleteStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>
@@ -87,6 +105,25 @@ export class NftHostPorts implements HostPorts {
         'failed to delete conntrack entries; UDP clients of a hostPort may still be sent to its previous pod',
       ),
     );
+  }
+
+  async #relay(open: readonly OpenPorts[]): Promise<void> {
+    const hasRelayedPort = open.some(({ ports }) => ports.some(({ relaysLoopback }) => relaysLoopback));
+    if (!this.#relays && !hasRelayedPort && this.#published.length === 0) return;
+    const { ipv6LoopbackPortsOf, LoopbackRelay: Relay } = await import('./loopback-relay.js');
+    const [four, six] = (this.#relays ??= [new Relay('127.0.0.1', this.logger), new Relay('::1', this.logger)]);
+    await four.update(this.#published);
+    await six.update([...this.#published, ...ipv6LoopbackPortsOf(open)]);
+  }
+
+  /** Leaves the rules alone, because a starting agent does not know its sandboxes yet. A port in use is tried again. */
+  #relayAgain(): void {
+    this.#relayTimer?.cancel();
+    if (this.#isStopped) return;
+    if (this.#published.length > 0) this.#relayTimer = this.clock.after(RETRY_MS, () => this.#relayAgain());
+    this.#working = this.#working
+      .then(() => this.#relay([...this.#open.values()]))
+      .catch(({ message }: Error) => this.logger.warn({ error: message }, 'failed to serve published ports on localhost'));
   }
 
   #loadAgain(): void {

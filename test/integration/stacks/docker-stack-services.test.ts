@@ -98,3 +98,24 @@ check("an image that exists only for the service's platform is pulled, also for 
     t.regex(await stack.deploy('foreign', { services: { db } }), /^Stack foreign is ready/m);
   }
 });
+
+check('a published port answers on 127.0.0.1 with two replicas, then with one, and is freed', async (t, { troupe }) => {
+  await buildBusyboxImage(new Docker(), image);
+  const [stack, port] = [new StackCli(troupe.kubeconfig), await freePort()];
+  const answers = (wanted: string) =>
+    until(
+      () =>
+        fetch(`http://127.0.0.1:${port}/v`, { signal: AbortSignal.timeout(2_000) }).then(
+          (response) => response.text(),
+          () => '',
+        ),
+      (text) => text === wanted,
+    );
+  for (const scale of [2, 1]) {
+    const command = ['sh', '-c', `echo ${scale} > /v; exec httpd -f -h / -p 81`];
+    await stack.deploy('local', { services: { api: { ...idle, command, ports: [`${port}:81`], scale } } });
+    t.is(await answers(`${scale}\n`), `${scale}\n`);
+  }
+  await stack.ok('rm local');
+  await answers('');
+});
