@@ -143,7 +143,7 @@ export class GatewayServer {
   /**
    * Creates a server for a node's kubelet API. The caller starts it on the node's address; it stops with the gateway.
    */
-  serverOfNode(node: string): Pick<LazyHttpsServer, 'start'> {
+  serverOfNode(node: string): Pick<LazyHttpsServer, 'start' | 'stop'> {
     return this.#addServer(this.handlerOfNode(node));
   }
 

@@ -26,7 +26,7 @@ export interface ClusterFacts {
   readonly engineNode?: string;
   /** The node that the user chose for bind mounts. Takes precedence over `localNode`. */
   readonly chosenNode?: string;
-  /** The InternalIP of the chosen, local or only node, which `host-gateway` in `extra_hosts` stands for. */
+  /** An address of the chosen, local or only node, which `host-gateway` in `extra_hosts` stands for. */
   readonly hostAddress?: string;
   /** What the stack's namespace contains. Needed only for external volumes, secrets and configs. */
   readonly existing?: ExistingObjects;

@@ -1,6 +1,7 @@
 /** Reads what a deployment must know about the cluster, in one round of requests. */
 import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
+import { POD_GATEWAY_ANNOTATION } from '../../schemas/addresses/pod-gateway-annotation.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import type { KubeObject, Node } from '../../schemas/meta/object.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
@@ -97,7 +98,7 @@ export async function readNodes(api: StackApi, chosenNode: string | undefined): 
     throw new Error(`--node ${chosenNode}: there is no such node; \`kubectl get nodes\` lists them`);
   const local = findLocalNode(nodes, machine);
   const host = chosen ?? local ?? (nodes.length === 1 ? nodes[0] : undefined);
-  const hostAddress = host && addressOf(host, 'InternalIP');
+  const hostAddress = host && hostAddressOf(host);
   const ofEngine = nodes.find(({ metadata }) => metadata.annotations?.[ENGINE_CLIENT_ANNOTATION] === machine.hostname);
   const engine = ofEngine && { engineNode: ofEngine.metadata.name };
   const images = local?.status?.nodeInfo?.containerRuntimeVersion?.startsWith('docker:') === false && {
@@ -112,6 +113,10 @@ export async function readNodes(api: StackApi, chosenNode: string | undefined): 
     hostAddress,
   };
 }
+
+/** A node that has since become part of a larger cluster has a pod CIDR, and may still have the annotation. */
+const hostAddressOf = (node: Node): string | undefined =>
+  (node.spec?.podCIDR ? undefined : node.metadata.annotations?.[POD_GATEWAY_ANNOTATION]) ?? addressOf(node, 'InternalIP');
 
 const addressOf = ({ status }: Node, wanted: string): string | undefined =>
   status?.addresses?.find(({ type }) => type === wanted)?.address;

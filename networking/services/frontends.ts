@@ -40,6 +40,8 @@ export interface Frontend {
 export interface NodeNetworkContext extends NodeLocation {
   /** The addresses on which node ports are exposed. */
   readonly addresses: readonly string[];
+  /** Adds a listener that is called when `addresses` has changed. */
+  readonly onAddressChange?: (listener: () => void) => void;
   /** The node's ExternalIP. Behind NAT, its traffic arrives at the first of `addresses`. */
   readonly externalAddress?: string | undefined;
   /** Receives the load balancer addresses that this node holds, but that the network does not deliver to it. */

@@ -120,8 +120,8 @@ export class IngressProxyReconciler {
   }
 
   /** Replaces the default listen addresses. */
-  listenOn(addresses: readonly string[]): void {
-    this.deps = { ...this.deps, addresses };
+  listenOn(addresses: readonly string[], reachedAt = this.deps.reachedAt): void {
+    this.deps = { ...this.deps, addresses, reachedAt };
     this.#wake();
   }
 

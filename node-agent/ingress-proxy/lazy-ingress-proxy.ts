@@ -42,6 +42,8 @@ export interface IngressProxyDependencies {
   readonly makeCertificate: () => Promise<string>;
 }
 
+export type ProxyAddresses = Pick<IngressProxyDependencies, 'addresses' | 'reachedAt'>;
+
 /** What the ingress proxy needs from the node agent. */
 export interface IngressProxyAgent {
   readonly feeds: FeedSubscriptions;
@@ -60,7 +62,7 @@ export class LazyIngressProxy {
 
   /** `isLeft` is true if HAProxy may still be running from an earlier start. */
   constructor(
-    private readonly deps: IngressProxyDependencies,
+    private deps: IngressProxyDependencies,
     private readonly isLeft: boolean,
   ) {}
 
@@ -107,6 +109,12 @@ export class LazyIngressProxy {
     if (address === this.#siteAddress) return;
     this.#siteAddress = address;
     this.#opened?.listenOn(this.#addresses);
+  }
+
+  /** Call when the machine's address has changed. */
+  moveTo(location: ProxyAddresses): void {
+    this.deps = { ...this.deps, ...location };
+    this.#opened?.listenOn(this.#addresses, location.reachedAt);
   }
 
   /** A wildcard includes the site's address, and a proxy on loopback is not meant for the network. */

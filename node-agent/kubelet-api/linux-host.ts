@@ -11,7 +11,7 @@ const CONNECT_MS = 5_000;
 export class LinuxHost implements HostAccess {
   constructor(
     /** The machine's IP address. Ports that listen only on the loopback must stay private to the machine. */
-    private readonly address: string,
+    private readonly address: () => string,
     private readonly dataDirectory: string,
     private readonly engine: QueryEngine,
     readonly reports: HostAccess['reports'],
@@ -24,7 +24,7 @@ export class LinuxHost implements HostAccess {
   }
 
   async forwardPort(port: number, stream: BusStream): Promise<void> {
-    const host = this.address;
+    const host = this.address();
     const socket = connect({ host, port, allowHalfOpen: true, timeout: CONNECT_MS });
     await new Promise<void>((resolve, reject) => {
       socket.once('connect', resolve).once('error', reject);

@@ -12,6 +12,8 @@ const TYPES = ['services', 'endpointslices.discovery.k8s.io', 'endpoints'];
 export interface ApiServiceReconciler {
   /** Publishes the address at which the API listens for this machine's pods. */
   publishPodListener(listener: NonNullable<BootstrapConfig['podListener']>): Promise<void>;
+  /** Publishes a new address of the machine. */
+  publishMachineAddress(address: string | undefined): Promise<void>;
   stop(): void;
 }
 
@@ -30,6 +32,10 @@ export async function reconcileApiService(
     stop,
     async publishPodListener(podListener) {
       facts = { ...facts, podListener };
+      await deps.ensure(apiServiceObjects(facts));
+    },
+    async publishMachineAddress(machineAddress) {
+      facts = { ...facts, machineAddress };
       await deps.ensure(apiServiceObjects(facts));
     },
   };

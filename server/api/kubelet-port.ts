@@ -8,10 +8,15 @@ const kubeletPort = 10250;
 /** Opens a node's kubelet port at an address, or any free port if that is taken. Resolves with undefined on failure. */
 export type OpenKubeletPort = (node: string, address: string) => Promise<number | undefined>;
 
-export const createKubeletPortOpener =
-  (server: Pick<GatewayServer, 'serverOfNode'>, logger: Logger): OpenKubeletPort =>
-  (node, address) =>
-    listen(server.serverOfNode(node), address, [kubeletPort, 0]).catch((error: Error) => {
+/** For the one real node of a process. Each call closes the port of the previous one. */
+export function createKubeletPortOpener(gateway: Pick<GatewayServer, 'serverOfNode'>, logger: Logger): OpenKubeletPort {
+  let server: ReturnType<GatewayServer['serverOfNode']> | undefined;
+  return async (node, address) => {
+    await server?.stop();
+    server = gateway.serverOfNode(node);
+    return listen(server, address, [kubeletPort, 0]).catch((error: Error) => {
       logger.warn({ node, address, error: error.message }, 'failed to open the kubelet port');
       return undefined;
     });
+  };
+}

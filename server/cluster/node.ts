@@ -19,6 +19,7 @@ import { DeferredBus } from '../../bus/deferred-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
+import { restartProcess } from '../process/restart-process.js';
 import { removeRunFile, writeRunFile } from '../process/run-file.js';
 import { resolveServiceRange, warnIfServiceRangeChanged } from './node-service-range.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
@@ -95,6 +96,7 @@ export function runNode(options: NodeOptions): Promise<void> {
         ...busEndpoints(options.bus, process.env['HTTPS_PROXY'] || process.env['https_proxy']),
         ...(options.controlPlaneEndpoints ?? []),
       ],
+      onAddressChange: restartProcess,
       tunnelsApi: /^wss?:/.test(options.bus),
       registration: {
         labels: options.nodeLabels,

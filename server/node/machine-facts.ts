@@ -1,6 +1,5 @@
 /** Facts about this machine that the agent reports in the Node's status. */
 import { statfsSync } from 'node:fs';
-import { machineAddress } from '../process/machine-address.js';
 import { tryReadText } from '../../runtime/process/try-read.js';
 
 /** The IDs of this machine and of the current boot, where they are readable. */
@@ -32,9 +31,9 @@ export function podsMaxOf(memoryBytes: number): number {
   return Math.min(500, Math.max(110, Math.floor(memoryBytes / 2 / (26 * 1_024 * 1_024))));
 }
 
-export function addressesOf(nodeName: string) {
+export function addressesOf(nodeName: string, address: string) {
   return [
-    { type: 'InternalIP', address: machineAddress() ?? '127.0.0.1' },
+    { type: 'InternalIP', address },
     { type: 'Hostname', address: nodeName },
   ];
 }

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
-import { type IngressProxyDependencies, LazyIngressProxy } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
+import { type IngressProxyDependencies, LazyIngressProxy, type ProxyAddresses } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
 import type { LogDestination } from '../../node-agent/ingress-proxy/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -38,7 +38,7 @@ export function openIngressProxy(
   deps: MachineDependencies,
   onListening: NonNullable<IngressProxyDependencies['onListening']>,
 ): LazyIngressProxy {
-  const { dataDirectory, clusterId, clock, logger, ingressProxy: { host } = {} } = deps;
+  const { dataDirectory, clusterId, clock, logger } = deps;
   const persisted = readPersisted(dataDirectory);
   const { edgePorts, ...given } = pickIngressProxyFlags(options);
   const flags = { ...persisted?.flags, ...given };
@@ -49,17 +49,13 @@ export function openIngressProxy(
   const next = { folder: directory, ...(ports && { ports }), ...(Object.keys(flags).length > 0 && { flags }) };
   if (JSON.stringify(next) !== JSON.stringify(persisted)) persist(dataDirectory, next);
   const [http, https] = ports?.split(',').map(Number) ?? [];
-  const own = machineAddress() ?? LOOPBACK;
-  const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
-  const further = furtherOwnAddress(deps.registration?.externalAddress);
   return new LazyIngressProxy(
     {
       node,
       clock,
       logger,
       directory,
-      addresses: further === undefined ? [address] : [address, further],
-      reachedAt: [isWildcardHost(address) ? own : address],
+      ...proxyAddressesOf(deps),
       ports: http && https ? { 80: http, 443: https } : undefined,
       settings: proxySettingsOf(flags),
       onListening,
@@ -70,6 +66,17 @@ export function openIngressProxy(
     },
     existsSync(directory),
   );
+}
+
+/** Depends on the addresses that the machine has now. */
+export function proxyAddressesOf({ ingressProxy: { host } = {}, registration }: MachineDependencies): ProxyAddresses {
+  const own = machineAddress() ?? LOOPBACK;
+  const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
+  const further = furtherOwnAddress(registration?.externalAddress);
+  return {
+    addresses: further === undefined ? [address] : [address, further],
+    reachedAt: [isWildcardHost(address) ? own : address],
+  };
 }
 
 /** Lines are dropped if the disk is full. */

@@ -117,6 +117,8 @@ export interface MachineDependencies extends Contained {
   readonly openPodsApi?: OpenPodsApi | undefined;
   /** The node reaches the control plane through a public endpoint or a proxy, so its pods reach no gateway directly. */
   readonly tunnelsApi?: boolean;
+  /** Called when the machine has another address. A single node follows it; any other reports a problem. */
+  readonly onAddressChange?: () => Promise<void> | void;
   /** Set in the node's container. */
   readonly inContainer?: {
     /** Docker's network mode for hostNetwork pods. */

@@ -20,18 +20,18 @@ import { PLUGIN_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { Machine, MachineDependencies, RealMachineOptions } from './machine.js';
-import { furtherOwnAddress, machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
 import { openDataPath } from './machine-data-path.js';
 import { openFirewall } from './machine-firewall.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
-import { openIngressProxy } from './machine-ingress-proxy.js';
+import { openIngressProxy, proxyAddressesOf } from './machine-ingress-proxy.js';
 import { openMachineLogins } from './machine-logins.js';
 import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, isInUserNamespace, machineIds, podsMaxOf } from './machine-facts.js';
 import { openExternalNetwork, openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
+import { NodeAddress, servedAddresses } from './node-address.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
@@ -131,7 +131,7 @@ export async function startRealMachine(
       ephemeralStorageBytes: valueOf(diskOf(deps.dataDirectory)),
     }),
   });
-  const addresses = addressesOf(nodeName);
+  const address = new NodeAddress(deps);
   const capacity = { 'ephemeral-storage': diskOf(deps.dataDirectory) };
   const isDnsExternal = machine.dns === 'external';
   // Pods on the runtime's own network reach the DNS address only if it has this process's network namespace.
@@ -144,7 +144,7 @@ export async function startRealMachine(
   const healing =
     network && deps.isMultiNode
       ? await openHealing(deps, {
-          address: addresses[0]!.address,
+          address: address.current,
           reportDamage: damage.report,
           onNeighbors: (neighbors) => void firewall.update({ neighbors }),
           onHeld: (ip) => ingressProxy.openToSite(ip),
@@ -152,10 +152,15 @@ export async function startRealMachine(
       : undefined;
   const relay = deps.kubeletPort
     ? await (await import('./kubelet-relay.js')).openKubeletRelay(
-        { node: nodeName, address: addresses[0]!.address, port: deps.kubeletPort },
+        { node: nodeName, address: address.current, port: deps.kubeletPort },
         deps,
       )
     : undefined;
+  const openKubeletPort = async () => {
+    const port = relay?.port ?? (await deps.openPort?.(nodeName, address.current));
+    return port === undefined ? undefined : { address: address.current, port };
+  };
+  let kubelet = await openKubeletPort();
   let undelivered: readonly string[] = [];
   const options: NodeAgentOptions = {
     ...agents,
@@ -163,14 +168,16 @@ export async function startRealMachine(
     serviceLinks: true,
     ...machineIds(),
     isInUserNamespace: isInUserNamespace(),
-    addresses,
+    get addresses() {
+      return addressesOf(nodeName, address.current);
+    },
     podsMax: Math.min(
       podsMaxOf(totalmem()),
       (deps.isMultiNode || external) && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY,
     ),
     network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered),
     ingressProxyCondition: () => ingressProxy.condition,
-    dataPathCondition: () => dataPath?.monitor.condition,
+    dataPathCondition: () => address.problem ?? dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
     annotations: {
@@ -189,10 +196,10 @@ export async function startRealMachine(
       thresholds,
       reserved,
     ),
-    agentPort: relay?.port ?? (await deps.openPort?.(nodeName, addresses[0]!.address)),
+    get agentPort() {
+      return kubelet?.port;
+    },
   };
-  const kubelet =
-    options.agentPort === undefined ? undefined : { address: addresses[0]!.address, port: options.agentPort };
   void firewall.update({ dns: dns?.address, kubelet, ...(!network && { hasBridgedPods: true }) });
   const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
   const tunnel =
@@ -226,7 +233,7 @@ export async function startRealMachine(
     }),
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(
-      addresses[0]!.address,
+      () => address.current,
       deps.dataDirectory,
       async (id) => runtime.stats?.(id),
       {
@@ -264,10 +271,15 @@ export async function startRealMachine(
     const api = await openApiEndpoint(gateway, deps, tunnel);
     await firewall.update({ api: api?.endpoint });
     const { externalAddress } = agents;
-    const own = [machineAddress(), hasIpv6 ? machineAddress6() : undefined, furtherOwnAddress(externalAddress)];
+    const readOwn = () => servedAddresses(hasIpv6, externalAddress);
+    let own = readOwn();
+    address.onMove(() => void (own = readOwn()));
     return {
       node: nodeName,
-      addresses: own.filter((address) => address !== undefined),
+      get addresses() {
+        return own;
+      },
+      onAddressChange: (listener) => address.onMove(listener),
       externalAddress,
       api: api && localApi ? localApi.adaptRoute(api, deps.tunnelsApi) : api,
       onUndelivered(addresses) {
@@ -282,6 +294,13 @@ export async function startRealMachine(
   // In a shared cluster, whoever may create a Service could take the loopback ports of every node's servers.
   if (network && !deps.isMultiNode && !inContainer) hostPorts?.followPublishedPorts(agent.feeds);
   ingressProxy.follow(agent, deps.ingressProxy?.isOff);
+  address.onMove(async () => {
+    ingressProxy.moveTo(proxyAddressesOf(deps));
+    for (const pod of agent.pods) pod.wake();
+    kubelet = await openKubeletPort();
+    await firewall.update({ kubelet });
+  });
+  address.watch(() => agent.statusChanged());
   await plugins?.resume();
   const isUndecided = deps.network === 'undecided';
   const reportSwitch =
@@ -292,6 +311,7 @@ export async function startRealMachine(
     agent,
     registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
+      address.stop();
       await dataPath?.stop();
       await dns?.handOver();
       await agent.stop();

@@ -24,16 +24,19 @@ const resolve = async (name: string): Promise<string[]> =>
 
 export function followServices(deps: Dependencies): ServiceFollower {
   const { location, firewall, onConflictsChanged } = deps;
-  const { addresses, controlPlane } = location;
+  const { controlPlane } = location;
   const onChange = (): void => void firewall.update({ healthChecks: checks.endpoints });
   const checks = new HealthChecks({ ...deps, onChange });
+  location.onAddressChange?.(() => checks.listenAgain());
   const follower = new ServiceFollower({
     ...deps,
     context: location,
     ports: new MachinePorts({
-      addresses,
+      get addresses() {
+        return location.addresses;
+      },
       controlPlane,
-      listening: () => listeningPorts(addresses),
+      listening: () => listeningPorts(location.addresses),
       onConflictsChanged,
     }),
     controlPlane: new ControlPlanePorts(deps.clock, controlPlane, resolve),

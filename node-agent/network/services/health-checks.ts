@@ -49,6 +49,14 @@ export class HealthChecks {
     return servers.map((server) => server.address() as AddressInfo).map(({ address, port }) => ({ address, port }));
   }
 
+  /** Call when the node's addresses have changed. */
+  listenAgain(): void {
+    for (const [key, check] of Array.from(this.#checks)) {
+      this.#close(key, check);
+      this.#checks.set(key, { ...check, servers: this.#listen(key, check.port) });
+    }
+  }
+
   stop(): void {
     for (const [key, check] of this.#checks) this.#close(key, check);
   }

@@ -99,6 +99,7 @@ export class ServiceFollower {
       if (nodes.includes(deps.context.node)) this.#wake([...this.#services.items.keys()]);
     });
     deps.context.api?.onChange?.(() => this.#wake([API_SERVICE_KEY]));
+    deps.context.onAddressChange?.(() => this.#wake([...this.#services.items.keys()]));
     // The feeds may already have items.
     this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key)));
   }
