@@ -45,6 +45,7 @@ import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-networ
 import { createKubeletPortOpener } from '../api/kubelet-port.js';
 import { ensureServiceRange, loadServiceRange6 } from '../control-plane/service-ranges.js';
 import { podTokens } from '../auth/pod-tokens.js';
+import { followMachineAddress } from '../api/follow-address.js';
 import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import { keepMachineAddress } from '../process/machine-address.js';
@@ -149,7 +150,11 @@ async function startComponents(
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};
   const serviceRange = await ensureServiceRange({ store, requested: requestedRange, progress: options.progress });
   const issuer = new Certificates(store, clock, random);
-  const ensureCertificates = () => issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host));
+  // A renewal reads the machine's addresses again.
+  const ensureCertificates = async (): Promise<ClusterCertificates> => ({
+    ...(await issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host))),
+    renew: ensureCertificates,
+  });
   const certificates = await ensureCertificates();
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const plugins = [...(authorization?.plugins ?? []), ...(options.plugins ?? [])];
@@ -238,6 +243,7 @@ async function startComponents(
     serviceRange,
     openPort,
     openPodsApi,
+    onAddressChange: () => followMachineAddress({ ...served, host }, ensureCertificates, options.progress),
     isControlPlane: true,
     network,
     services6,
