@@ -1,7 +1,7 @@
 /** Reads what a deployment must know about the cluster, in one round of requests. */
 import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
-import { POD_GATEWAY_ANNOTATION } from '../../schemas/addresses/pod-gateway-annotation.js';
+import { POD_GATEWAY_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import type { KubeObject, Node } from '../../schemas/meta/object.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';

@@ -11,6 +11,8 @@ export const NETWORKS_ANNOTATION = 'node.troupe.dev/networks';
 export const MACHINE6_ANNOTATION = 'node.troupe.dev/ipv6';
 /** The node's WireGuard public key; absent if it has none. */
 export const WIREGUARD_ANNOTATION = 'node.troupe.dev/wireguard-key';
+/** In a single-node cluster: the machine's address on the pod network, which stays when its InternalIP changes. */
+export const POD_GATEWAY_ANNOTATION = 'node.troupe.dev/pod-gateway';
 /** `external` if an installed CNI plug-in connects the node's pods. */
 export const PLUGIN_ANNOTATION = 'node.troupe.dev/network-plugin';
 export const hasExternalNetwork = ({ metadata }: KubeObject): boolean =>

@@ -18,7 +18,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Obstacle } from '../../networking/services/data-path.js';
 import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
-import { POD_GATEWAY_ANNOTATION } from '../../schemas/addresses/pod-gateway-annotation.js';
+import { POD_GATEWAY_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { EngineLocation } from './runtimes/docker-location.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';

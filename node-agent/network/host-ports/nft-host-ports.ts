@@ -4,6 +4,8 @@ import { networkInterfaces } from 'node:os';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
+import { gatewayClassFeed } from '../../../schemas/messages/gateway-feeds.js';
+import { ingressFeed } from '../../../schemas/messages/ingress-feeds.js';
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { PortMapping } from '../../containers/container-runtime.js';
@@ -64,13 +66,15 @@ export class NftHostPorts implements HostPorts {
   /** Also serves the ports of stacks' load balancers on localhost. A host port takes precedence. */
   followPublishedPorts(feeds: Pick<FeedSubscriptions, 'subscribe'>): void {
     const services = feeds.subscribe(serviceFeed);
+    const proxied = [feeds.subscribe(ingressFeed), feeds.subscribe(gatewayClassFeed)];
     const update = (): void => {
-      const published = publishedPortsOf(services.items.values());
+      const hasProxy = proxied.some(({ items }) => items.size > 0);
+      const published = publishedPortsOf(services.items.values(), hasProxy);
       if (deepEqual(published, this.#published)) return;
       this.#published = published;
       this.#relayAgain();
     };
-    services.onChange(update);
+    for (const feed of [services, ...proxied]) feed.onChange(update);
     update();
   }
 
