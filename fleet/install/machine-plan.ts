@@ -148,8 +148,8 @@ async function findSocketProblems(runtime: string): Promise<readonly string[]> {
 async function findEngineProblems({ runtime, data }: PlanOptions): Promise<readonly string[]> {
   if (runtime !== 'docker' || !isRootOnLinux() || !(await hasUnpackagedEngine())) return [];
   const { findHiddenDirectory } = await import('../../server/node/runtimes/hidden-directory.js');
-  const hidden = await findHiddenDirectory({ socketPath: systemSocket }, data);
-  return hidden ? [`${hidden.cause}: ${hidden.fix}`] : [];
+  const problem = await findHiddenDirectory({ socketPath: systemSocket }, data);
+  return problem === undefined ? [] : [problem];
 }
 
 const portsOf = ({ ports: { api, join, nats, redis }, storePort }: PlanOptions) => ({

@@ -144,7 +144,7 @@ export interface Machine {
 
 /**
  * Resolves once the nodes are registered, or after printing why they are not yet; they keep retrying in the background.
- * Throws if a node name is invalid.
+ * Throws if a node name is invalid, or if Docker cannot see the data directory.
  */
 export async function startMachine(options: MachineOptions, deps: MachineDependencies): Promise<Machine> {
   if (options.runtime === 'docker' && options.container) {
@@ -154,6 +154,7 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
   }
   const nodeNames = nodeNamesOf(options, deps.name);
   if (nodeNames.length === 0) return { nodeNames, registered: Promise.resolve(), stop: async () => {} };
+  await assertEngineSeesData(options, deps);
   const { bus, progress } = deps;
   const apiService = apiServiceOf(deps.serviceRange);
   const rejection = Promise.withResolvers<Error>();
@@ -174,6 +175,14 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
   const error = await Promise.race([machine.registered, rejection.promise]);
   if (error) progress.print(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
   return machine;
+}
+
+/** Comes before any change to the machine's network. */
+async function assertEngineSeesData(options: MachineOptions, deps: MachineDependencies): Promise<void> {
+  if (options.runtime !== 'docker' || options.engineLocation === 'elsewhere' || deps.inContainer) return;
+  const { findHiddenDirectory } = await import('./runtimes/hidden-directory.js');
+  const problem = await findHiddenDirectory(options.docker, deps.dataDirectory);
+  if (problem !== undefined) throw new Error(problem);
 }
 
 /**

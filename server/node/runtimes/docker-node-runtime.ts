@@ -4,17 +4,13 @@ import { DockerRuntime } from '../../../node-agent/containers/docker-runtime.js'
 import type { ContainedRoot } from '../../../node-agent/root-work/contained-root.js';
 import { performRootTask } from '../../../node-agent/root-work/root-tasks.js';
 import { isSystemEngine } from './docker-address.js';
-import { findHiddenDirectory } from './hidden-directory.js';
 import type { MachineDependencies, MachineOptions } from '../machine.js';
 import type { NodeRuntime } from './node-runtime.js';
 
 export async function openDockerRuntime(
-  { docker, engineLocation }: Extract<MachineOptions, { runtime: 'docker' }>,
-  { clusterId, clock, inContainer, dataDirectory }: MachineDependencies,
+  { docker }: Extract<MachineOptions, { runtime: 'docker' }>,
+  { clusterId, clock, inContainer }: MachineDependencies,
 ): Promise<NodeRuntime> {
-  const sharesFiles = !inContainer && engineLocation !== 'elsewhere';
-  const hidden = sharesFiles && (await findHiddenDirectory(docker, dataDirectory));
-  if (hidden) throw new Error(`${hidden.cause}: ${hidden.fix}`);
   const root = await containedRoot({ docker, clusterId, clock });
   const privileges = { asRoot: root?.run ?? inContainer?.asRoot ?? performRootTask, isRootless: root !== undefined };
   const own = {

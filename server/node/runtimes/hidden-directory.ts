@@ -10,16 +10,10 @@ import { nearestReal } from '../../process/machine-directories.js';
 /** The engine checks a container's mounts before its image, so nothing is created or has to be removed. */
 const NO_IMAGE = `sha256:${'0'.repeat(64)}`;
 
-/** Returns the cause and the fix. Undefined if the engine sees the directory, or does not say. */
-export async function findHiddenDirectory(
-  docker: DockerAddress,
-  directory: string,
-): Promise<{ readonly cause: string; readonly fix: string } | undefined> {
+/** Returns one line with the cause and the fix. Undefined if the engine sees the directory, or does not say. */
+export async function findHiddenDirectory(docker: DockerAddress, directory: string): Promise<string | undefined> {
   if (!(await isHidden(docker, path.resolve(directory)).catch(() => false))) return undefined;
-  return {
-    cause: `the Docker Engine cannot see the data directory ${directory}, so no pod would start`,
-    fix: 'if Docker is a snap, replace it with the package docker.io or docker-ce; otherwise choose a directory that it sees with --data',
-  };
+  return `the Docker Engine cannot see the data directory ${directory}, so no pod would start: if Docker is a snap, replace it with the package docker.io or docker-ce, or else choose another directory with --data`;
 }
 
 /** The engine may have another directory at the same path, so the question is about something inside. */

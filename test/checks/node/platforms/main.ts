@@ -16,6 +16,7 @@ const CASES = [
   'dra-docker',
   'desktop',
   'non-root',
+  'laptop',
   'firewalld',
   'input-drop',
   'virtual-machine-containerd',

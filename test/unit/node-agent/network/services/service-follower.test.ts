@@ -84,7 +84,8 @@ function startFollower() {
       void udp.push(...list.map(({ address, ends: to }) => `${address} ${to.length}`)),
   };
   const clock = new ManualClock();
-  const place = { node: 'a', addresses: ['192.0.2.1'] };
+  const onMove: (() => void)[] = [];
+  const place = { node: 'a', addresses: ['192.0.2.1'], onAddressChange: (listener: () => void) => void onMove.push(listener) };
   const machine = { listening: new Set<string>(), taken: [] as readonly string[] };
   const ports = new MachinePorts({
     addresses: place.addresses,
@@ -139,6 +140,10 @@ function startFollower() {
     clock,
     snapshot,
     change,
+    moveTo(address: string) {
+      place.addresses = [address];
+      for (const listener of onMove) listener();
+    },
     told: () => told.splice(0),
     breakRules: (value: boolean) => void (isBroken = value),
   };
@@ -332,4 +337,14 @@ test("external IPs never capture the control plane's ports, and work everywhere 
   );
   await settled();
   t.deepEqual([served(), machine.taken], [['a/192.0.2.9-80'], ['14222/TCP at 192.0.2.11']]);
+});
+
+test('node ports move to the new address of the machine', async (t) => {
+  const { services, ends, fronts, snapshot, moveTo } = startFollower();
+  snapshot(services, [['shop/web', { ...web, type: 'NodePort', ports: [{ ...web.ports[0]!, nodePort: 30_080 }] }]]);
+  snapshot(ends, [['shop/web-1', endsOf('shop/web', '10.200.0.2')]]);
+  await settled();
+  moveTo('198.51.100.1');
+  await settled();
+  t.deepEqual([...fronts.keys()], ['10.96.0.5', '198.51.100.1']);
 });
