@@ -159,6 +159,10 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     change:
       /^CustomResourceDefinition \w+\.backup\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.(snapshot|spec\.x-kubernetes-validations\.4))$/,
   },
+  {
+    by: 'a BackupPolicy can limit how many nodes back up at once',
+    change: /^CustomResourceDefinition backuppolicies\.backup\.troupe\.dev spec\.\S+\.nodesAtOnce$/,
+  },
   { by: 'a pod reports its total resources', change: /^Pod shop\/\S+ status\.(resources|allocatedResources)$/ },
 ];
 

@@ -201,3 +201,12 @@ test('the order of services, variables and mounts in the file does not matter', 
   );
   t.is(JSON.stringify(one), JSON.stringify(other));
 });
+
+test("the platform reaches every kind of pod, but stays out of a Deployment's template", async (t) => {
+  const key = 'stack.troupe.dev/platform';
+  const replicated = await convert(web('platform: linux/x86_64'));
+  t.is(serviceOf(replicated).workload.metadata.annotations![key], 'linux/amd64');
+  t.is(templateOf(replicated).metadata!.annotations![key], undefined);
+  const global = await convert(web('platform: linux/arm/v6, deploy: {mode: global}'));
+  t.is(templateOf(global).metadata!.annotations![key], 'linux/arm/v6');
+});

@@ -10,7 +10,6 @@ import { startUserMachine, type User } from '../../../../harness/platforms/user-
 
 const [HOME, OFFICE] = ['192.168.77.2', '192.168.88.2'];
 const PORT = 8391;
-const RECOVERY_MS = 120_000;
 /** Longer than a node may be silent. */
 const SLEEP_SECONDS = 70;
 
@@ -49,7 +48,7 @@ export const platform: Platform = {
   async run(context) {
     const { progress } = context;
     const { root, onEngineMachine, restartEngine } = await startUserMachine(context, 'linux');
-    const recover = (address: string) => eventually(() => expectHealthy(root, address), RECOVERY_MS);
+    const recover = (address: string) => eventually(() => expectHealthy(root, address));
     const podsOf = () => root.kubectl.ok('get pods -n shop -o jsonpath={..containerID}');
     await progress.step('A stack with two replicas and a domain', async () => {
       await root.troupe('up', '--detach', '--api', '0.0.0.0:6443', ...noUpstream);
