@@ -1,6 +1,12 @@
 /** Adds the annotations of schemas/stacks/pod-settings.ts to a workload. */
 import type { PodTemplateSpec } from '../../schemas/meta/object.js';
-import { PLATFORM, RESTRICTIONS, RUN_ONCE, RUN_ONCE_REPLICAS_MAX, TMPFS_FLAGS } from '../../schemas/stacks/pod-settings.js';
+import {
+  PLATFORM,
+  RESTRICTIONS,
+  RUN_ONCE,
+  RUN_ONCE_REPLICAS_MAX,
+  TMPFS_FLAGS,
+} from '../../schemas/stacks/pod-settings.js';
 import { convertPlatform } from './constraints.js';
 import type { Manifest } from './conversion.js';
 import { volumeNameAt } from './mounts.js';

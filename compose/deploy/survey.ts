@@ -116,7 +116,8 @@ export async function readNodes(api: StackApi, chosenNode: string | undefined): 
 
 /** A node that has since become part of a larger cluster has a pod CIDR, and may still have the annotation. */
 const hostAddressOf = (node: Node): string | undefined =>
-  (node.spec?.podCIDR ? undefined : node.metadata.annotations?.[POD_GATEWAY_ANNOTATION]) ?? addressOf(node, 'InternalIP');
+  (node.spec?.podCIDR ? undefined : node.metadata.annotations?.[POD_GATEWAY_ANNOTATION]) ??
+  addressOf(node, 'InternalIP');
 
 const addressOf = ({ status }: Node, wanted: string): string | undefined =>
   status?.addresses?.find(({ type }) => type === wanted)?.address;

@@ -50,7 +50,10 @@ export function assertSupported({ cdiDevices, security, mounts }: ContainerSpec,
 }
 
 /** Returns a warning for each option of a Compose service that the runtime does not apply. */
-export function findIgnoredOptions({ init, ulimits, stopSignal, platform }: ContainerSpec, hasStopSignal: boolean): string[] {
+export function findIgnoredOptions(
+  { init, ulimits, stopSignal, platform }: ContainerSpec,
+  hasStopSignal: boolean,
+): string[] {
   const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
   const given = {
     init,

@@ -184,6 +184,12 @@ async function download(services: ImageServices, pod: Pod, container: Container,
   const silenceMs = services.isInSite?.() ? SITE_PULL_SILENCE_MS : undefined;
   // A container that can restart from its local image must not wait for one timeout per credential.
   const isFinal = (error: unknown) => hasCached && isRegistryUnreachable(error);
-  const { image, podAuth } = await pullWithAnyAuth(services.runtime, { reference, secrets, silenceMs, platform, isFinal });
+  const { image, podAuth } = await pullWithAnyAuth(services.runtime, {
+    reference,
+    secrets,
+    silenceMs,
+    platform,
+    isFinal,
+  });
   return { image, by: podAuth && hashOf(podAuth) };
 }

@@ -23,7 +23,9 @@ export async function followMachineAddress(
   progress: Pick<Progress, 'print'>,
 ): Promise<void> {
   if (isIP(host) && !isWildcardHost(host) && !host.startsWith('127.') && !hasAddress(host))
-    progress.print(`The API listens on ${host}, which this machine no longer has: restart with another --api, such as 0.0.0.0:6443.`);
+    progress.print(
+      `The API listens on ${host}, which this machine no longer has: restart with another --api, such as 0.0.0.0:6443.`,
+    );
   server.renewCertificates(tlsOf(await ensureCertificates()));
   await apiService.publishMachineAddress(addressForPods());
 }

@@ -5,7 +5,11 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
-import { type IngressProxyDependencies, LazyIngressProxy, type ProxyAddresses } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
+import {
+  type IngressProxyDependencies,
+  LazyIngressProxy,
+  type ProxyAddresses,
+} from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
 import type { LogDestination } from '../../node-agent/ingress-proxy/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';

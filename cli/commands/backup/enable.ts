@@ -89,7 +89,11 @@ export async function enable(options: EnableOptions): Promise<void> {
         `${access.target} has backups since ${history.snapshots[0].time}, which the default retention could delete: specify --keep, such as 5,7d,4w,6m`,
       );
     const change = { ...access, targetId: foundId, recoveryFile: options.recoveryFile, dataDirectory: cluster.data };
-    const risks = [...planTarget(before, change), ...planCredentials(access.credentials), ...(await planRetention(client, before, wanted.spec.keep))];
+    const risks = [
+      ...planTarget(before, change),
+      ...planCredentials(access.credentials),
+      ...(await planRetention(client, before, wanted.spec.keep)),
+    ];
     if (!(await acceptPlan(risks, options))) return;
     const targetId = await prepareTarget(restic, access, options.recoveryFile, foundId);
     const leaveOldTarget = await prepareDeparture(client, executable, installation);

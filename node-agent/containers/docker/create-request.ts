@@ -12,7 +12,10 @@ export interface Created {
  * dockerode's own method drops the warnings, and also puts all options into the URL. The engine rejects a URL of 1 MB,
  * and environments can be that large.
  */
-export function requestCreate(docker: Docker, { name = '', platform, ...body }: ContainerCreateOptions): Promise<Created> {
+export function requestCreate(
+  docker: Docker,
+  { name = '', platform, ...body }: ContainerCreateOptions,
+): Promise<Created> {
   const request = {
     path: '/containers/create?',
     method: 'POST',

@@ -21,7 +21,9 @@ function matches(wanted: string, { architecture, variant }: Platform): boolean {
 /** The containerd store holds several platforms under one name, and an inspection shows only the machine's own. */
 export async function hasPlatform(engine: Engine, image: ImageInspectInfo, wanted: string): Promise<boolean> {
   if (matches(wanted, { architecture: image.Architecture, variant: image.Variant })) return true;
-  const listed: readonly ListedImage[] = await engine.call((docker) => docker.listImages({ manifests: true } as object));
+  const listed: readonly ListedImage[] = await engine.call((docker) =>
+    docker.listImages({ manifests: true } as object),
+  );
   const { Manifests = [] } = listed.find(({ Id }) => Id === image.Id) ?? {};
   return Manifests.some(({ Available, ImageData }) => Available && ImageData && matches(wanted, ImageData.Platform));
 }

@@ -77,7 +77,8 @@ export class DockerImages {
   async find(text: string, platform?: string): Promise<ImageInfo | undefined> {
     const isShort =
       parseImageReference(text)?.domain === 'docker.io' && !/^(sha256:|(index\.)?docker\.io\/)/.test(text);
-    const local = isShort && (await this.engine.isPodman()) ? await this.findExactly(`localhost/${text}`, platform) : undefined;
+    const local =
+      isShort && (await this.engine.isPodman()) ? await this.findExactly(`localhost/${text}`, platform) : undefined;
     return local ?? this.findExactly(text, platform);
   }
 

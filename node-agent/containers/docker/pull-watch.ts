@@ -63,7 +63,8 @@ export class PullWatch {
   #isActive(statuses: ReadonlySet<string>, silenceMs: number): boolean {
     // The pull's other layers may be waiting for this very download.
     if (statuses.has('Downloading')) return true;
-    if (statuses.size === 0 || statuses.has('Pulling fs layer')) return this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
+    if (statuses.size === 0 || statuses.has('Pulling fs layer'))
+      return this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
     return !statuses.has('Waiting');
   }
 }

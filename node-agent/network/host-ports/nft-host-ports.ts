@@ -127,7 +127,9 @@ export class NftHostPorts implements HostPorts {
     if (this.#published.length > 0) this.#relayTimer = this.clock.after(RETRY_MS, () => this.#relayAgain());
     this.#working = this.#working
       .then(() => this.#relay([...this.#open.values()]))
-      .catch(({ message }: Error) => this.logger.warn({ error: message }, 'failed to serve published ports on localhost'));
+      .catch(({ message }: Error) =>
+        this.logger.warn({ error: message }, 'failed to serve published ports on localhost'),
+      );
   }
 
   #loadAgain(): void {

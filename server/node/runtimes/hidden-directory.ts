@@ -25,7 +25,10 @@ async function isHidden(docker: DockerAddress, directory: string): Promise<boole
 }
 
 function refusesMount(docker: DockerAddress, source: string): Promise<boolean> {
-  const options = { Image: NO_IMAGE, HostConfig: { Mounts: [{ Type: 'bind' as const, Source: source, Target: '/data' }] } };
+  const options = {
+    Image: NO_IMAGE,
+    HostConfig: { Mounts: [{ Type: 'bind' as const, Source: source, Target: '/data' }] },
+  };
   return new Engine(docker, new SystemClock())
     .call((api) => requestCreate(api, options))
     .then(

@@ -119,7 +119,12 @@ test('only a node in a site allows a pull more time without progress than the ru
   const runtime = { image: async () => undefined, pullImage };
   for (const isInSite of [() => false, () => true]) {
     const services = { clock: new ManualClock(), event: () => {}, recordPull: async () => {}, runtime, isInSite };
-    await ensureImage(services as never, { metadata: {}, spec: {} } as never, { name: 'c', image: 'shop' }, new RestartBackOff());
+    await ensureImage(
+      services as never,
+      { metadata: {}, spec: {} } as never,
+      { name: 'c', image: 'shop' },
+      new RestartBackOff(),
+    );
   }
   t.deepEqual(limits, [undefined, 900_000]);
 });

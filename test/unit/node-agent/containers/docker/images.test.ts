@@ -22,7 +22,10 @@ test("a login is addressed to the image's registry, whichever pattern has select
 });
 
 test('an image has a platform if it was built for it, or if the store has that variant too', async (t) => {
-  const variantFor = (architecture: string, Available: boolean) => ({ Available, ImageData: { Platform: { architecture } } });
+  const variantFor = (architecture: string, Available: boolean) => ({
+    Available,
+    ImageData: { Platform: { architecture } },
+  });
   const listImages = async () => [{ Id: 'i', Manifests: [variantFor('amd64', true), variantFor('s390x', false)] }];
   const engine = {
     call: (use: (docker: object) => unknown) => use({ listImages }),

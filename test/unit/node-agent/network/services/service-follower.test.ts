@@ -85,7 +85,11 @@ function startFollower() {
   };
   const clock = new ManualClock();
   const onMove: (() => void)[] = [];
-  const place = { node: 'a', addresses: ['192.0.2.1'], onAddressChange: (listener: () => void) => void onMove.push(listener) };
+  const place = {
+    node: 'a',
+    addresses: ['192.0.2.1'],
+    onAddressChange: (listener: () => void) => void onMove.push(listener),
+  };
   const machine = { listening: new Set<string>(), taken: [] as readonly string[] };
   const ports = new MachinePorts({
     addresses: place.addresses,
