@@ -3,7 +3,7 @@
 # It stops when its input closes. A line of input restarts the engine, which stops all containers.
 set -u
 directory=$1 kind=$2
-. "${0%/*}/../../tools/engine.sh"
+. "${0%/*}/../../../tools/engine.sh"
 eval "${3:-}"
 mount -t tmpfs -o mode=755 tmpfs /run || exit 1
 # The engine gives containers its machine's resolvers. This one is in the namespace's own network.
