@@ -147,7 +147,7 @@ async function findSocketProblems(runtime: string): Promise<readonly string[]> {
 
 async function findEngineProblems({ runtime, data }: PlanOptions): Promise<readonly string[]> {
   if (runtime !== 'docker' || !isRootOnLinux() || !(await hasUnpackagedEngine())) return [];
-  const { findHiddenDirectory } = await import('../../server/node/runtimes/hidden-directory.js');
+  const { findHiddenDirectory } = await import('../../server/node/runtimes/docker-hidden-directory.js');
   const problem = await findHiddenDirectory({ socketPath: systemSocket }, data);
   return problem === undefined ? [] : [problem];
 }

@@ -180,7 +180,7 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
 /** Comes before any change to the machine's network. */
 async function assertEngineSeesData(options: MachineOptions, deps: MachineDependencies): Promise<void> {
   if (options.runtime !== 'docker' || options.engineLocation === 'elsewhere' || deps.inContainer) return;
-  const { findHiddenDirectory } = await import('./runtimes/hidden-directory.js');
+  const { findHiddenDirectory } = await import('./runtimes/docker-hidden-directory.js');
   const problem = await findHiddenDirectory(options.docker, deps.dataDirectory);
   if (problem !== undefined) throw new Error(problem);
 }
