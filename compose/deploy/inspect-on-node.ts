@@ -22,7 +22,7 @@ export interface InspectionFailure {
   readonly isPullFailure?: boolean;
 }
 
-export interface Inspection {
+interface Inspection {
   /** Of the workload or its service. */
   readonly name: string;
   /** The first container has the image. */

@@ -24,9 +24,10 @@ const web = {
   'x-troupe': { domains: ['shop.localhost'], port: 8000 },
 };
 
-async function expectHealthy({ kubectl, request, troupe }: User, address: string): Promise<void> {
-  for (const host of [address, '127.0.0.1']) assert.equal(await request(`http://${host}:${PORT}/`), 'hello\n');
-  assert.equal(await request(`http://${address}/`, '--header', 'Host: shop.localhost'), 'hello\n');
+async function expectHealthy(user: User, address: string): Promise<void> {
+  const { kubectl } = user;
+  for (const host of [address, '127.0.0.1']) assert.equal(await user.request(`http://${host}:${PORT}/`), 'hello\n');
+  assert.equal(await user.request(`http://${address}/`, '--header', 'Host: shop.localhost'), 'hello\n');
   const k = kubectl.in('shop');
   await k.ok('exec deployment/web -- nc -w 2 host.docker.internal 6443 -e true');
   const [node] = (await k.get('nodes')).items;
@@ -39,7 +40,7 @@ async function expectHealthy({ kubectl, request, troupe }: User, address: string
   ];
   for (const query of published) assert.equal(await k.ok(`get ${query}`), address, query);
   assert.equal((await kubectl.get('endpointslice kubernetes')).endpoints[0].addresses[0], address);
-  assert.match(await troupe('problems'), /No problems found/);
+  assert.match(await user.troupe('problems'), /No problems found/);
   await kubectl.ok(`--server https://${address}:6443 get --raw /readyz`);
 }
 

@@ -144,7 +144,7 @@ function startFollower() {
     clock,
     snapshot,
     change,
-    moveTo(address: string) {
+    moveTo: (address: string) => {
       place.addresses = [address];
       for (const listener of onMove) listener();
     },
