@@ -89,6 +89,7 @@ function addPolicyCommands(backup: Command): void {
       addToList,
     )
     .option('--pause-limit <duration>', 'How long a pod may be frozen (at first: 10s)')
+    .option('--nodes-at-once <count>', 'How many nodes back up at the same time (at first: 8, or 4 for SFTP)')
     .option('--exclude-site <name>', "Skip this site's volumes; repeatable", collectValues)
     .option(
       '--limit-site <name=rate>',

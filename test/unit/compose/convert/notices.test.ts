@@ -95,6 +95,7 @@ const warned: Cases = [
   ['not-applicable', web('network_mode: host, ports: ["80:80"]')],
   ['second-port', web('ports: ["80:80", "8080:80"]')],
   ['second-address', web('ports: ["127.0.0.1:80:80", "[::1]:80:80"]')],
+  ['public-port', web('ports: ["8090:80", "127.0.0.1:8090:80"]')],
   ['shared-name', web('hostname: db', '  db: {image: db, networks: [back]}\nnetworks: {back: }')],
   ['private-network', web('', 'networks: {default: {external: true, name: proxy_default}}')],
   ['external-link', web('external_links: [other]')],
