@@ -30,7 +30,12 @@ export const withKubeconfig = (command: Command, description: string, conflicts:
     );
 
 export const withDataFlag = (command: Command): Command =>
-  command.addOption(option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)'));
+  command.addOption(
+    option(
+      '--data-dir, --data <dir>',
+      'Data directory of the cluster; also found in parent directories (default: ./.troupe)',
+    ),
+  );
 
 /** Adds the flags of `ConnectOptions`. */
 export const withCluster = (command: Command): Command =>

@@ -10,9 +10,9 @@ export function withOperatorFlags(command: Command): Command {
   return withCluster(command)
     .option('--bus <url>', 'Connect to NATS instead of the API; comma-separated URLs: nats://[USER@]HOST:4222')
     .option('--cluster <name>', 'Cluster name in NATS', 'troupe')
-    .option('--name <name>', 'Operator name, as given to `troupe rights`', 'admin')
+    .option('--name <name>', 'Operator name, as given to `troupe permissions`', 'admin')
     .option('--bus-password-file <file>', 'File with the NATS password (or set TROUPE_BUS_PASSWORD)')
-    .option('--bus-nkey-file <file>', 'File with a NATS NKey seed from `troupe rights`')
+    .option('--bus-nkey-file <file>', 'File with a NATS NKey seed from `troupe permissions`')
     .option('--bus-creds-file <file>', 'NATS credentials file')
     .option('--ca-file <file>', 'CA certificate for NATS over TLS (tls://…)');
 }

@@ -39,7 +39,7 @@ const NO_ISSUANCE = {
     ENABLE_ADVICE,
   ],
 };
-const UNSERVED = 'No node serves it yet. `troupe edge` shows the state of the ingress proxy.';
+const UNSERVED = 'No node serves it yet. `troupe ingress-proxy` shows the state of the ingress proxy.';
 const ONLY_LOCAL =
   'Only the node itself can reach it: the proxy listens on 127.0.0.1. Run `troupe settings set --edge-address 0.0.0.0`.';
 

@@ -58,7 +58,7 @@ function hostStep({ host }: MatchedRoute, { hostname }: URL): Step {
     return {
       about: 'host',
       says: `no Ingress matches host ${hostname}`,
-      remedy: 'troupe edge lists the configured hosts',
+      remedy: 'troupe ingress-proxy lists the configured hosts',
     };
   if (host.name === hostname) return { about: 'host', says: `${hostname} has its own rules` };
   return {

@@ -19,7 +19,7 @@ export function createBusErrorReporter(
     if (message.startsWith(`${REFUSED}${cluster}.${nodesSubject('')}`)) {
       const reason =
         "this node's NATS permissions are from an older release, so hosts send it these changes individually";
-      logger.warn({}, `${message}: ${reason}; run troupe rights again`);
+      logger.warn({}, `${message}: ${reason}; run troupe permissions again`);
       return;
     }
     logger.warn({}, message);

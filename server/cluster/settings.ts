@@ -149,7 +149,7 @@ function readSeed(file: string): string {
   } catch (error) {
     if (error instanceof SettingsError) throw error;
     throw new SettingsError(
-      '--bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
+      '--bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe permissions`',
     );
   }
 }

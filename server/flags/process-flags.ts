@@ -160,7 +160,10 @@ function withClusterFlags(command: Command, usesStore: boolean): Command {
       'Process name; must be unique within its role and stable across restarts (default: the hostname)',
     )
     .option('--bus-password-file <file>', 'File with the NATS password (or set TROUPE_BUS_PASSWORD)')
-    .option('--bus-nkey-file <file>', 'File with a NATS NKey seed from `troupe rights`, instead of a user and password')
+    .option(
+      '--bus-nkey-file <file>',
+      'File with a NATS NKey seed from `troupe permissions`, instead of a user and password',
+    )
     .option('--bus-creds-file <file>', 'NATS credentials file, instead of a user and password')
     .option('--ca-file <file>', 'CA certificate for NATS over TLS (tls://…)')
     .option('--allow-chaos', 'Allow fault injection with `troupe chaos`, if the cluster was created with this flag');
@@ -274,7 +277,7 @@ export function defineNode(program: Command): Command {
     .option('--yes', 'Install missing packages without asking', false)
     .addHelpText(
       'after',
-      examples('node', [
+      examples('node-agent', [
         '--bus nats://10.0.0.1:4222',
         '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
       ]),

@@ -96,7 +96,7 @@ export class ChaosServer {
 
   #assertOpen(): void {
     if (this.isOpen) return;
-    const message = 'NATS does not allow fault injection in this cluster: run `troupe rights --allow-chaos`';
+    const message = 'NATS does not allow fault injection in this cluster: run `troupe permissions --allow-chaos`';
     throw new StatusError(403, 'Forbidden', message);
   }
 

@@ -35,7 +35,7 @@ function authenticationFinding({ name, flag }: Server, hasUser: boolean, isRemot
   if (hasUser) return ok(about, `${flag} specifies a user`);
   const subjectText = isRemote ? 'anyone who can reach the server' : 'every user of this machine';
   const message = `${flag} specifies no user, so unless key files are used, ${subjectText} can read and modify the whole cluster`;
-  return (isRemote ? bad : warn)(about, message, 'see troupe rights --help and docs/install/manual.md');
+  return (isRemote ? bad : warn)(about, message, 'see troupe permissions --help and docs/install/manual.md');
 }
 
 function tlsFinding({ name, flag, secure, caFlag }: Server, remote: readonly URL[]): Finding {

@@ -11,7 +11,7 @@ export function addFailoverManager(program: Command): void {
     .description('Run automatic Redis failover on three control-plane nodes')
     .option('--fleet <file>', "Path to this machine's fleet file, which describes its cluster", FLEET_FILE)
     .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/keeper')
-    .addHelpText('after', examples('keeper', [`--fleet ${FLEET_FILE}`]))
+    .addHelpText('after', examples('failover-manager', [`--fleet ${FLEET_FILE}`]))
     .action(async (options) =>
       (await import('../../../fleet/failover/run-failover-manager.js')).runFailoverManager(options),
     );

@@ -48,7 +48,7 @@ export async function k(args: readonly string[]): Promise<number> {
 /** Builds the command parser. `finish` receives the exit code of the command that ran. */
 export function createClientCommand(finish: (code: number) => void): Command {
   const program = withHelpLayout(new Command(commandStart('k')))
-    .description('Built-in client with a subset of kubectl. Uses KUBECONFIG or ./.troupe/admin.kubeconfig')
+    .description('Built-in client with a subset of kubectl. Uses KUBECONFIG, the nearest .troupe or the fleet')
     .helpCommand(false)
     .exitOverride();
   const command = <O>(usage: string, description: string, lines: readonly string[], work: Work<O>) =>

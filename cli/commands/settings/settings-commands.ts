@@ -12,7 +12,7 @@ const load = () => import('./main.js');
 const withLocation = (command: Command): Command =>
   withFleetFlag(command).option(
     '--data-dir, --data <dir>',
-    'Data directory of a single-node cluster (default: ./.troupe)',
+    'Data directory of a single-node cluster; also found in parent directories (default: ./.troupe)',
     parseDirectory,
   );
 

@@ -67,7 +67,12 @@ export async function traceFromOutside(text: string): Promise<TraceResult> {
   if (!URL.canParse(absolute)) throw new Error(`${text} is not a valid URL, such as http://web.example/api.`);
   const url = new URL(absolute);
   const { steps, outcome } = traceUrl(await readProxyStatus(), url, 'GET');
-  return { steps, outcome, tone: fails(steps) ? 'error' : 'ok', command: `troupe edge trace ${shellWord(url.href)}` };
+  return {
+    steps,
+    outcome,
+    tone: fails(steps) ? 'error' : 'ok',
+    command: `troupe ingress-proxy trace ${shellWord(url.href)}`,
+  };
 }
 
 async function readProxyStatus(): Promise<IngressProxyStatus> {

@@ -68,7 +68,7 @@ realTest(
     );
     t.deepEqual(lines, [
       'NATS refused the subscription to prod.nodes.runtime-handlers: Permissions Violation for Subscription to "prod.nodes.runtime-handlers": ' +
-        "this node's NATS permissions are from an older release, so hosts send it these changes individually; run troupe rights again",
+        "this node's NATS permissions are from an older release, so hosts send it these changes individually; run troupe permissions again",
     ]);
   },
 );

@@ -95,7 +95,7 @@ real('invalid settings are rejected before any connection is attempted', async (
       'troupe: "http://127.0.0.1" is not a valid NATS URL: use nats://HOST:PORT, tls://HOST:PORT or wss://HOST:PORT',
       'troupe: no password for user troupe: use --bus-password-file or set TROUPE_BUS_PASSWORD',
       "troupe: failed to read /nowhere/at/all: ENOENT: no such file or directory, open '/nowhere/at/all'",
-      'troupe: --bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
+      'troupe: --bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe permissions`',
       'troupe: --cluster "a.b" is not a valid name: use at most 63 lowercase letters, digits and dashes',
       'troupe: "a_b-1" is not a valid node name: use at most 63 lowercase letters, digits, dashes and dots in --name',
     ],

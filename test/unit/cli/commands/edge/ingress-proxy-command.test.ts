@@ -2,7 +2,7 @@ import test from 'ava';
 import { Command } from 'commander';
 import { addIngressProxy } from '../../../../../cli/commands/edge/ingress-proxy-command.js';
 
-test('an unknown subcommand of troupe edge is reported by name', async (t) => {
+test('an unknown subcommand of troupe ingress-proxy is reported by name', async (t) => {
   const program = new Command('troupe').exitOverride().configureOutput({ writeErr: () => {} });
   addIngressProxy(program);
   for (const command of program.commands) command.exitOverride().configureOutput({ writeErr: () => {} });
