@@ -1,15 +1,18 @@
 /** Chooses the nodes that a node watches, and where it reaches them. Pure. */
 import { hash } from 'node:crypto';
-import { gatewayOf } from '../../networking/services/pod-gateway.js';
-import { ipText, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
+import { gatewayOf, lastPodAddressOf } from '../../networking/services/pod-gateway.js';
+import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { PodRangeItem } from '../../schemas/messages/pod-ranges-feed.js';
-import { NEIGHBOR_PORT, PATH_PROBE_PORT, SITE_NODES_MAX } from '../../schemas/sites/neighbors.js';
-import type { TcpTarget } from './site-network.js';
+import {
+  FORWARDED_PROBE_PORTS,
+  NEIGHBOR_PORT,
+  PATH_PROBE_PORT,
+  SITE_NODES_MAX,
+} from '../../schemas/sites/neighbors.js';
+import type { PathTarget } from './path-watch.js';
 
 /** In a larger group, a node watches this many on each side of a ring, and is watched by the same. */
 const RING_SIDE = 3;
-/** The discard service. A pod that has the probed address is unlikely to listen there. */
-const CLOSED_PORT = 9;
 
 /** Returns the nodes of this node's site, or else those outside all sites. */
 export function groupOf(ranges: ReadonlyMap<string, PodRangeItem>, isInSite: boolean): string[] {
@@ -34,16 +37,15 @@ export function reportAddressOf({ range, machine, isExternal }: PodRangeItem): s
 }
 
 /**
- * Returns where a node's kernel refuses connections. Nodes of release 0.2.0 do so only at the last pod address, as at
- * any that is not assigned. The addresses of a CNI plug-in are unknown, so its node is probed as a machine.
+ * Returns where a node's kernel refuses connections: at its own address on the pod network, and after it has forwarded
+ * them. Nodes of release 0.2.0 do only the latter. The addresses of a CNI plug-in are unknown, so its node is probed as
+ * a machine.
  */
-export function pathTargetsOf(item: PodRangeItem | undefined): TcpTarget[] {
+export function pathTargetsOf(item: PodRangeItem | undefined): PathTarget[] {
   const pods = item?.machine ? parseIpRange(item.range) : undefined;
   if (!item || !pods) return [];
   const address = reportAddressOf(item);
-  const lastPod = ipText({ family: pods.family, value: pods.base + sizeOf(pods) - 2n });
-  return [
-    { address, port: PATH_PROBE_PORT },
-    item.isExternal ? { address, port: NEIGHBOR_PORT } : { address: lastPod, port: CLOSED_PORT },
-  ];
+  if (item.isExternal) return [PATH_PROBE_PORT, NEIGHBOR_PORT].map((port) => ({ address, port }));
+  const forwarded = FORWARDED_PROBE_PORTS.map((port) => ({ address: lastPodAddressOf(pods), port, isForwarded: true }));
+  return [...forwarded, { address, port: PATH_PROBE_PORT }];
 }

@@ -4,7 +4,7 @@
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { NeighborReport, PodReport } from '../../schemas/sites/neighbors.js';
-import { PathWatch } from './path-watch.js';
+import { type PathTarget, PathWatch } from './path-watch.js';
 import { PodProbes, type PodsState, type ServingPod } from './pod-probes.js';
 import { EXCHANGE_MS, type NeighborAnswer, type TcpProbes, type TcpTarget } from './site-network.js';
 
@@ -31,7 +31,8 @@ export interface NeighborDependencies {
   readonly probes: TcpProbes | undefined;
   ask(): Promise<NeighborAnswer>;
   /** Where the neighbor's kernel answers on the pod network. */
-  targets(): readonly TcpTarget[];
+  targets(): readonly PathTarget[];
+  needsForwarding?(): boolean;
   servingPods(): readonly ServingPod[];
   onChange(): void;
 }

@@ -118,6 +118,8 @@ export class Neighborhood {
       probes,
       ask: () => link.ask(name),
       targets: () => pathTargetsOf(this.#ranges?.items.get(name)),
+      // Release 0.2.0 gives the probed address to any pod. An offline site may lack the default route that it takes.
+      needsForwarding: () => !agent.site.settings && Boolean(this.#items.get(name)?.key),
       servingPods: () => this.servingPodsOf(name),
       onChange: () => {
         this.deps.onChange();

@@ -23,16 +23,25 @@ const UNREACHED_INTERVAL_MAX_MS = 60_000;
 /** A path must answer for this long before it counts again. The time doubles while the path keeps breaking. */
 const PROBATION_FIRST_MS = 2_000;
 const PROBATION_MAX_MS = 32_000;
+/** A firewall that has dropped the forwarded probes may have been opened since. */
+const ALL_TARGETS_EVERY = 150;
 const FORGIVE_AFTER_MS = 300_000;
 
 /** Nothing follows from the silence of an `unreached` path, which has never answered. */
 type PathState = 'unreached' | 'open' | 'broken' | 'on-probation';
 
+export interface PathTarget extends TcpTarget {
+  /** The neighbor answers only after it has forwarded the probe like a packet for a pod. These targets come first. */
+  readonly isForwarded?: boolean;
+}
+
 export interface PathWatchDependencies {
   readonly clock: Clock;
   readonly probes: Pick<TcpProbes, 'reaches'>;
   /** They have different ports, because a firewall may close one. */
-  targets(): readonly TcpTarget[];
+  targets(): readonly PathTarget[];
+  /** Whether the other targets stop counting once a forwarded one has answered. */
+  needsForwarding?(): boolean;
   pods(): readonly TcpTarget[];
   onChange(): void;
 }
@@ -44,6 +53,8 @@ export class PathWatch {
   /** The target that answered last. */
   #favorite = 0;
   #roundTripMs = 0;
+  #hasForwarded = false;
+  #rounds = 0;
   readonly #probations = new BackOff(PROBATION_FIRST_MS, PROBATION_MAX_MS);
   #probationMs = 0;
   #timer: Timer | undefined;
@@ -73,10 +84,17 @@ export class PathWatch {
     const isAnswering = this.state === 'open' || this.state === 'on-probation';
     if (isAnswering && unanswered >= UNANSWERED_MAX) this.#break();
     this.#probeAfter(this.#delayMs(unanswered));
-    for (const [index, target] of this.deps.targets().entries())
-      if (unanswered > 0 || index === this.#favorite) void this.#probeMachine(target, index);
+    const isForAll = this.#rounds++ % ALL_TARGETS_EVERY === 0;
+    for (const [index, target] of this.#findTargets().entries())
+      if (unanswered > 0 || isForAll || index === this.#favorite) void this.#probeMachine(target, index);
     if (unanswered % UNANSWERED_MAX === ASK_PODS_AFTER)
       for (const pod of this.deps.pods().slice(0, PODS_ASKED)) void this.#probePod(pod);
+  }
+
+  #findTargets(): readonly PathTarget[] {
+    const all = this.deps.targets();
+    const forwarded = all.filter(({ isForwarded }) => isForwarded);
+    return this.#hasForwarded && forwarded.length > 0 && this.deps.needsForwarding?.() ? forwarded : all;
   }
 
   #delayMs(unanswered: number): number {
@@ -85,10 +103,11 @@ export class PathWatch {
     return unanswered === 0 ? Math.max(PATIENCE_MS, 2 * this.#roundTripMs) : REPEAT_MS;
   }
 
-  async #probeMachine(target: TcpTarget, index: number): Promise<void> {
+  async #probeMachine(target: PathTarget, index: number): Promise<void> {
     const { clock, probes } = this.deps;
     const sentMs = clock.monotonic();
     if (!(await probes.reaches(target))) return;
+    this.#hasForwarded ||= target.isForwarded === true;
     // The answers to repeated probes come late, after the kernel's retransmissions.
     if (this.#unanswered === 0) return;
     this.#favorite = index;

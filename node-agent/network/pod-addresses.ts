@@ -2,6 +2,7 @@
  * Allocates pod addresses from a machine's range. Allocation is round-robin, so that a released address, which other
  * nodes may still refer to, is reused late.
  */
+import { lastPodAddressOf } from '../../networking/services/pod-gateway.js';
 import { containsIp, type IpRange, ipText, parseIp, sizeOf } from '../../schemas/go/ip-address.js';
 
 /** Skips the network address and the gateway. */
@@ -22,15 +23,16 @@ export class PodAddresses {
 
   /** Skips `reserved` addresses. Returns undefined if the range is exhausted. */
   allocate(reserved?: Pick<ReadonlySet<string>, 'has'>): string | undefined {
-    const count = sizeOf(this.range) - 1n; // Some software treats the last address as the broadcast address.
+    const isFree = (address: string): boolean => !this.#taken.has(address) && !reserved?.has(address);
+    // Some software treats the range's last address as the broadcast address. The one before it is for probes.
+    const count = sizeOf(this.range) - 2n;
     for (let tries = FIRST; tries < count; tries++) {
       const address = ipText({ family: this.range.family, value: this.range.base + this.#next });
       this.#next = this.#next + 1n < count ? this.#next + 1n : FIRST;
-      if (this.#taken.has(address) || reserved?.has(address)) continue;
-      this.#taken.add(address);
-      return address;
+      if (isFree(address) && this.take(address)) return address;
     }
-    return undefined;
+    const last = lastPodAddressOf(this.range);
+    return count >= FIRST && isFree(last) && this.take(last) ? last : undefined;
   }
 
   /**

@@ -54,3 +54,6 @@ export interface NeighborReport {
   /** Absent if the node cannot hold the site's address, or leaves it to a fitter one. */
   readonly address?: { readonly ip: string; readonly isHeld: boolean; readonly fitness: number } | undefined;
 }
+
+/** The ports of the probes that a node forwards before it refuses them. The second is that of the discard service. */
+export const FORWARDED_PROBE_PORTS: readonly number[] = [PATH_PROBE_PORT, 9];

@@ -4,8 +4,9 @@
  * IPVS, the table hands traffic to IPVS and still rejects and masquerades. Both address families have the same sets and
  * rules. Pure.
  */
+import { lastPodAddressOf } from '../../../networking/services/pod-gateway.js';
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
-import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../../schemas/sites/neighbors.js';
+import { FORWARDED_PROBE_PORTS, NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../../schemas/sites/neighbors.js';
 import { linkEnd, tunnelEnd, tunnelNumber, VXLAN_PORT } from '../machines/peer-routes.js';
 import { frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -79,6 +80,14 @@ const neighborRules = (gateway: string): string =>
     `ip daddr ${gateway} tcp dport ${PATH_PROBE_PORT} goto refuse`,
     `ip daddr ${gateway} tcp dport ${NEIGHBOR_PORT} ip saddr @elsewhere4 return`,
   ].join('\n    ');
+
+/** These probes are refused only after the machine's firewalls, so that they share the fate of packets for pods. */
+function forwardedProbeRule({ pods, interfaces }: RuleTableConfig, verdict: string): string {
+  if (!interfaces) return '';
+  const ports = FORWARDED_PROBE_PORTS.join(', ');
+  const address = lastPodAddressOf(parseIpRange(pods)!);
+  return `ip daddr ${address} tcp dport { ${ports} } oifname != "${interfaces}*" ${verdict}`;
+}
 
 /** VXLAN has no authentication. The network identifier follows the UDP header and four bytes, and spares other users. */
 const tunnelGuard = (pods: string): string =>
@@ -185,7 +194,12 @@ export function tableText(config: RuleTableConfig): string {
   }
   chain left_forward {
     type filter hook forward priority -5
+    ${forwardedProbeRule(config, 'return')}
     ct state new jump unserved
+  }
+  chain forwarded_probes {
+    type filter hook forward priority 100
+    ${forwardedProbeRule(config, 'goto refuse')}
   }
   chain left_output {
     type filter hook output priority -5

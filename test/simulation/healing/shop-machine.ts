@@ -10,6 +10,7 @@ import { NodeAgent } from '../../../node-agent/node/node-agent.js';
 import type { OfflineCache } from '../../../node-agent/offline/cache-directory.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { endpointSliceFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
+import { NEIGHBOR_KEY_ANNOTATION } from '../../../schemas/sites/neighbors.js';
 import { isSpare } from '../../../schemas/kinds/pod/spares.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { SimHub } from '../federation/sim-hub.js';
@@ -160,6 +161,7 @@ export class ShopMachine extends SiteMachine {
       loadHousekeeping: async (agent) => this.#housekeeping(agent),
       options: {
         ...deps.options,
+        annotations: { ...deps.options.annotations, [NEIGHBOR_KEY_ANNOTATION]: 'k'.repeat(43) },
         addresses: [{ type: 'InternalIP', address: `192.168.1.${this.number}` }],
         ingressProxyCondition: () => ({ status: this.isProxyUp ? 'True' : 'False', reason: 'Simulated', message: '' }),
       },

@@ -19,6 +19,8 @@ export class SimPodNetwork {
   arePodsIsolated = false;
   /** The pods' servers keep a connection open that their client has closed. */
   arePodsTaciturn = false;
+  /** The machine that forwards no packets to its pod range. */
+  notForwarding: string | undefined;
   /** The probes that each machine has sent. */
   readonly sent = new Map<string, number>();
 
@@ -49,6 +51,7 @@ export class SimPodNetwork {
     const to = this.machines()[Number(address.split('.')[2]) - 1]!;
     const isLocal = from === to.name;
     if (!to.hasRules || port === this.closedPort || !(isLocal || this.connects(from, to.name))) return 'silent';
+    if (to.name === this.notForwarding && !isLocal && !address.endsWith('.1')) return 'silent';
     if (![...to.running.values()].some((pod) => pod.address === address)) return 'refuses';
     if (this.arePodsIsolated && !isLocal) return 'silent';
     return to.isFrozen || this.arePodsTaciturn ? 'hangs' : 'answers';

@@ -15,6 +15,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a few lost packets break a path', PATH, 'UNANSWERED_MAX = 11', 'UNANSWERED_MAX = 2'],
   ['a flapping path returns at once', PATH, 'PROBATION_MAX_MS = 32_000', 'PROBATION_MAX_MS = 2_000'],
   ['a path is probed on one port only', PATH, 'unanswered > 0 ||', ''],
+  ['a node that forwards nothing keeps its traffic', PATH, '? forwarded : all', '? all : all'],
   ['a Service loses its last endpoint', SLICES, '? remaining : doubtful', '? remaining : remaining'],
   ['a frozen machine keeps its traffic', NEIGHBOR, "judge(answer === 'hung')", 'judge(false)'],
   ['a server that ignores the probe has failed', PODS, "isAgentHung ? 'fail'", "true ? 'fail'"],

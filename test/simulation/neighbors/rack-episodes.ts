@@ -39,7 +39,17 @@ async function death(rack: Rack): Promise<void> {
   victim.startAgent();
 }
 
+async function stoppedForwarding(rack: Rack): Promise<void> {
+  const victim = rack.random.pick(rack.machines);
+  rack.count('stopped forwarding');
+  rack.network.notForwarding = victim.name;
+  await rack.within(AVOIDED_WITHIN_MS, 'traffic leaves a node that forwards nothing', () => isAvoided(rack, victim));
+  await rack.throughout(10_000, 'a node that forwards nothing gets no traffic', () => isAvoided(rack, victim));
+  rack.network.notForwarding = undefined;
+}
+
 async function cut(rack: Rack): Promise<void> {
+  if (rack.random.chance(0.3)) return stoppedForwarding(rack);
   const victim = rack.random.pick(rack.machines);
   rack.count('cut');
   victim.cut = 'both';

@@ -31,7 +31,7 @@ test('an unknown command gets a one-line error with a suggestion', (t) => {
   t.regex(describeUnknownCommand('constructor', commands), /--help-all lists all commands$/);
   t.regex(
     describeUnknownCommand('frobnicate', commands),
-    /^unknown command "frobnicate"; .*--help lists all commands$/,
+    /^unknown command "frobnicate"; .*--help-all lists all commands$/,
   );
   t.regex(describeUnknownCommand('get', commands), /^get is a command of the built-in client: .* get …$/);
   t.regex(describeUnknownCommand('top', commands, 'pods'), /^top is a kubectl command; .* https:/);

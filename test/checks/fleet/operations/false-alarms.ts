@@ -65,7 +65,7 @@ endpoints: ${JSON.stringify(pods.map(({ status }) => ({ addresses: [status.podIP
 const readNodeFile = (machine: LabMachine, name: string): string =>
   readFileSync(machine.fileIn(`${NODE_DIRECTORY}/${name}`), { encoding: 'utf8' });
 
-const countLosses = (machine: LabMachine): number =>
+export const countLosses = (machine: LabMachine): number =>
   readNodeFile(machine, 'node.log').split('lost a neighbor').length - 1;
 
 /** The supervisor starts the agent again. */

@@ -41,6 +41,7 @@ import { returningNode } from './returning-node.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
+import { stoppedForwarding } from './stopped-forwarding.js';
 import { storeServers } from './store-servers.js';
 import { threeMachines } from './three-machines.js';
 import type { Scenario } from '../../../harness/lab/scenario.js';
@@ -88,6 +89,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
   status,
+  'stopped-forwarding': stoppedForwarding,
   'store-servers': storeServers,
   'three-machines': threeMachines,
   'undelivered-virtual-ips': undeliveredVirtualIps,
@@ -113,6 +115,7 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'public-address': 3,
   'released-upgrade': 4,
   'returning-node': 3,
+  'stopped-forwarding': 3,
   'three-machines': 4,
 };
 /** The other scenarios that need more or fewer than four machines. */
