@@ -35,7 +35,7 @@ export async function openHealing(
         import('../../node-agent/healing/site-healing.js'),
         import('../../node-agent/healing/tcp-neighbor-link.js'),
         import('../../node-agent/healing/socket-probes.js'),
-        import('../../node-agent/network/leased-addresses/linux-address-holder.js'),
+        import('../../node-agent/network/balancers/linux-address-holder.js'),
       ]);
       const privateKey = createPrivateKey({ format: 'jwk', key });
       const { nodeName } = agent;

@@ -67,8 +67,14 @@ async function agentRestart(shop: Shop): Promise<void> {
   shop.count('agent restart');
   tillNode.crashAgent();
   await shop.sleep(downMs);
-  if (cut === 'none' && downMs > 90_000)
+  if (cut === 'none' && downMs > 90_000) {
     shop.check('the status names a mute agent', shop.risks.join().includes('no reports'));
+    const needed = shop.machines.length === 2 ? shop.machines.find((one) => one !== tillNode) : undefined;
+    shop.check(
+      'no loss is safe that leaves only a node without its agent',
+      !needed || !shop.survivesLossOf(needed.name),
+    );
+  }
   tillNode.startAgent();
   shop.cutLink('none');
 }

@@ -19,7 +19,6 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     '',
   ],
   ['a lost node keeps its endpoints', SLICE, '(isLost ||', '('],
-  ["a node misses its neighbor's return", ENDPOINTS, 'hasReturned === true &&', 'false &&'],
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
   ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
   ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
@@ -44,6 +43,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'STANDBY as NO_SPARE_ANNOTATION,',
   ],
   ['a node without its ingress proxy keeps the address', ADDRESS, 'fitness > this.#fitness', 'false'],
+  ['the status counts on a dead agent', `${CONTROLLER}site-survival.js`, 'lost.missed.includes(name)', 'false'],
   ['the status ignores ingress proxies', `${CONTROLLER}site-survival.js`, 'lost.servesIngresses', 'false'],
   ['the status ignores a mute agent', NEIGHBOR, "'alive' && this.unreportedMs >= MUTE_AFTER_MS", "''"],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
@@ -97,6 +97,13 @@ const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' }
 
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
+  {
+    name: "healing: a node misses its neighbor's return",
+    module: ENDPOINTS,
+    test: 'unit/node-agent/offline/corrected-slices',
+    find: 'hasReturned === true &&',
+    replace: 'false &&',
+  },
   ...verdictRules.map(([name, module, find, replace]) => ({
     ...VERDICT,
     name: `healing: ${name}`,

@@ -161,7 +161,7 @@ export class ShopMachine extends SiteMachine {
       loadHousekeeping: async (agent) => this.#housekeeping(agent),
       options: {
         ...deps.options,
-        annotations: { ...deps.options.annotations, [NEIGHBOR_KEY_ANNOTATION]: 'k'.repeat(43) },
+        annotations: { ...deps.options?.annotations, [NEIGHBOR_KEY_ANNOTATION]: 'k'.repeat(43) },
         addresses: [{ type: 'InternalIP', address: `192.168.1.${this.number}` }],
         ingressProxyCondition: () => ({ status: this.isProxyUp ? 'True' : 'False', reason: 'Simulated', message: '' }),
       },

@@ -141,6 +141,11 @@ export class Shop {
     return ((this.hub.get(SITE_TYPE, 'shop') as Site).status?.nodeLoss ?? []).flatMap(({ reasons = [] }) => reasons);
   }
 
+  survivesLossOf(name: string): boolean {
+    const { nodeLoss = [] } = (this.hub.get(SITE_TYPE, 'shop') as Site).status ?? {};
+    return nodeLoss.some(({ node, survives }) => node === name && survives);
+  }
+
   /** Whether the site's address is on one node, and every connection to the Service through it succeeds. */
   answers(service: string): boolean {
     const awake = this.machines.filter(({ isFrozen }) => !isFrozen);

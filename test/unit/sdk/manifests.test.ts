@@ -56,6 +56,7 @@ test('a pod setting that is omitted keeps its deployed value, and an impossible 
 test("the image is built only for a single real node of Troupe's on this machine", (t) => {
   const project = new Project(t);
   project.write('machine.json', '{ "runtime": "containerd" }');
+  project.write('cluster-id', 'a1b2c3\n');
   const options = { kubeconfig: project.write('admin.kubeconfig', '') };
   const bootID = process.platform === 'linux' ? readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim() : '';
   const own = { bootID, kubeletVersion: 'v1.37.0+troupe.0.2.0', containerRuntimeVersion: 'containerd://2' };

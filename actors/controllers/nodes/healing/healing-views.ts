@@ -20,6 +20,7 @@ import {
   primaryOf,
   SPARE_CONDITION,
 } from '../../../../schemas/kinds/pod/spares.js';
+import { findingsOf } from '../../../../schemas/sites/neighbor-condition.js';
 import { type NodeItem, nodesView } from '../../node-view.js';
 import { ownerTypeOf } from '../sites/replaceable.js';
 import { INGRESS_PROXY_CONDITION } from '../../../../networking/proxy/node-condition.js';
@@ -32,6 +33,8 @@ export interface HealingNode {
   readonly canHeal: boolean;
   readonly servesIngresses: boolean;
   readonly neighborProblem: string | undefined;
+  /** The neighbors from which it gets no reports. */
+  readonly missed: readonly string[];
   readonly addressProblem: string | undefined;
   /** Such as `DiskPressure`. */
   readonly pressure: string | undefined;
@@ -103,12 +106,18 @@ const nodesSpec: ViewSpec<HealingNode> = {
       canHeal: node.status?.declaredFeatures?.includes(HEALING_FEATURE) === true,
       servesIngresses: conditionOf(node.status?.conditions, INGRESS_PROXY_CONDITION)?.status === 'True',
       neighborProblem: problemOf(node, NEIGHBORS_CONDITION),
+      missed: missedBy(node),
       addressProblem: problemOf(node, SITE_ADDRESS_CONDITION),
       pressure: PRESSURES.find((type) => conditionOf(node.status?.conditions, type)?.status === 'True'),
     };
   },
   indexes: { site: ({ site }) => [site] },
 };
+
+function missedBy(node: Node): string[] {
+  const { lost = [], mute = [] } = findingsOf(node) ?? {};
+  return [...lost, ...mute];
+}
 
 function spareStateOf({ spec, status }: Pod, primary: Primary): SpareState {
   const condition = conditionOf(status?.conditions, SPARE_CONDITION);

@@ -40,10 +40,17 @@ function findObstacles(site: SurvivalInput, lost: HealingNode, others: readonly 
   const losesAddress = site.healing.address !== undefined && others.every(({ addressProblem }) => addressProblem);
   return [
     ...others.flatMap(({ name, neighborProblem }) => (neighborProblem ? `node ${name}: ${neighborProblem}` : [])),
+    ...findUnheard(lost, others),
     ...(losesAddress ? others.map(({ name, addressProblem }) => `node ${name}: ${addressProblem}`) : []),
     ...(lost.servesIngresses && !others.some((node) => node.servesIngresses) ? ['no other node serves Ingresses'] : []),
     ...findLostWorkloads(site, lost.name, new Set(others.map(({ name }) => name))),
   ];
+}
+
+/** In a site, a node whose agent has died stays Ready for minutes, with the conditions that it last reported. */
+function findUnheard(lost: HealingNode, others: readonly HealingNode[]): string[] {
+  const unheard = others.filter(({ name }) => lost.missed.includes(name));
+  return unheard.map(({ name }) => `node ${name} may not take over, because ${lost.name} does not hear its agent`);
 }
 
 /** A workload survives if it has a ready pod on another node, or a spare that can start there. */

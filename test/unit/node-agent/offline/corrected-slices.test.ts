@@ -47,3 +47,12 @@ test('a pod without an agent that cannot be probed is in use only while its Serv
   send('two', end('10.2.0.2', 'alive'));
   t.deepEqual(inUse(), ['10.2.0.2']);
 });
+
+test('the report of a neighbor that has just returned counts before the feed shows its pods as ready', (t) => {
+  const report = { pods: [{ uid: 'web', addresses: ['10.1.0.2'], state: 'ready' }], isDetached: false };
+  for (const hasReturned of [true, false]) {
+    const { send, inUse } = afterLoss({ isLost: false, hasReturned, report });
+    send('one', end('10.1.0.2', 'dead', false));
+    t.deepEqual(inUse(), hasReturned ? ['10.1.0.2'] : []);
+  }
+});

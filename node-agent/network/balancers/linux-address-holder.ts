@@ -4,8 +4,8 @@ import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../../schemas/sites/neighbors.js';
-import { peerAnswers } from '../balancers/peer-answers.js';
-import { LeasedAddresses } from './leased-addresses.js';
+import { peerAnswers } from './peer-answers.js';
+import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 import type { AddressHolder } from '../../healing/site-network.js';
 
 /** A machine on the same network answers much sooner. */
