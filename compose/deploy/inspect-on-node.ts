@@ -23,7 +23,7 @@ export interface InspectionFailure {
 }
 
 interface Inspection {
-  /** Of the workload or its service. */
+  /** The name of the workload or its service. */
   readonly name: string;
   /** The first container has the image. */
   readonly spec: PodSpec;

@@ -12,6 +12,6 @@ export const FAILURE_LIFETIME_MS = 5 * FAILURE_RENEWAL_MS;
 /** The Secret's data. */
 export interface DirectoryFailure {
   readonly message: string;
-  /** Of the last renewal, in RFC 3339. */
+  /** The time of the last renewal, in RFC 3339. */
   readonly time: string;
 }
