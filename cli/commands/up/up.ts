@@ -1,4 +1,5 @@
 /** `troupe up`: runs a single-node cluster in the foreground. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { AccessFlags } from '../../../server/auth/access-options.js';
 import { apiPortsOf, DEFAULT_API_HOST } from '../../../server/api/api-ports.js';
@@ -8,7 +9,7 @@ import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags
 import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
-import { createDataDirectory, hideFromGit } from '../../../server/node/data-directory.js';
+import { assertWritable, createDataDirectory, hideFromGit } from '../../../server/node/data-directory.js';
 import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
@@ -104,6 +105,7 @@ export async function up(options: UpRequest): Promise<void> {
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
+  if (existsSync(dataDirectory + path.sep)) assertWritable(dataDirectory);
   const settings = await StartSettings.load(options, dataDirectory);
   const answer = await askForNodeContainer(settings.options, dataDirectory);
   if (options.detach)

@@ -12,7 +12,7 @@ const commands = readFileSync(cliPageFile, 'utf8')
   .map((help) => ({ name: help.slice(0, help.indexOf('\n')), help }));
 
 /** These need a cluster from `troupe init`, a federation, or a node with a real network. */
-const UNAVAILABLE = /^(settings|upgrade|shards|store|federation|edge|network show)/;
+const UNAVAILABLE = /^(settings|upgrade|shards|store|federation|ingress-proxy|network show)/;
 
 test('every command with -o json prints JSON, and escapes none of its own line feeds without it', async (t) => {
   const { kubeconfig, dataDirectory } = await startTroupe(t);

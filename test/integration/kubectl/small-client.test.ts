@@ -60,7 +60,9 @@ spec:
       JSON.parse((await k(`get ${at} -o json`)).stdout).spec.template.spec.containers[0].image as string;
     await k('apply -f -', manifest('app:1', 'first'));
     await k(`rollout status ${at}`);
-    t.regex((await k(`rollout undo ${at}`)).stderr, /^error: no last revision to roll back to\n$/);
+    const noHistory =
+      kind === 'Deployment' ? `no rollout history found for deployment "${name}"` : 'no last revision to roll back to';
+    t.is((await k(`rollout undo ${at}`)).stderr, `error: ${noHistory}\n`);
     await k('apply -f -', manifest('app:2', 'second'));
     await k(`rollout status ${at}`);
     t.is((await k(`rollout undo ${at}`)).stdout, `${kind.toLowerCase()}.apps/${name} rolled back\n`);

@@ -48,6 +48,8 @@ function writeKubeconfig(name: ClusterName, token: string): void {
 /** In /proc, it looks like this command of Troupe. */
 function startStandIn(command: string, runDirectory: string): ChildProcess {
   const child = spawn('/bin/sh', ['-c', 'read line', 'cli/main.js', command], { cwd: DIRECTORIES.project });
+  // `spawn` may return just before the kernel shows the new arguments.
+  while (!readFileSync(`/proc/${child.pid}/cmdline`, 'utf8').includes('read line'));
   const startTicks = readFileSync(`/proc/${child.pid}/stat`, 'utf8').split(' ')[21];
   write(`${runDirectory}/run.json`, { pid: child.pid, startTicks, url: 'http://127.0.0.1:1', runtime: 'simulated' });
   return child;
