@@ -10,9 +10,11 @@ export interface NeighborsSituation {
   /** The nodes are of one site, and need each other's reports for its spares and its address. */
   readonly needsReports: boolean;
   readonly listenError: string | undefined;
+  readonly unattended?: readonly string[];
 }
 
-export function neighborConditions({ neighbors, needsReports, listenError }: NeighborsSituation): ConditionTuple[] {
+export function neighborConditions(situation: NeighborsSituation): ConditionTuple[] {
+  const { neighbors, needsReports, listenError, unattended = [] } = situation;
   if (neighbors.size === 0) return [];
   const namesOf = (matches: (neighbor: Neighbor) => boolean): string[] =>
     [...neighbors].flatMap(([name, neighbor]) => (matches(neighbor) ? name : []));
@@ -27,9 +29,9 @@ export function neighborConditions({ neighbors, needsReports, listenError }: Nei
       reason: 'NeverReached',
       text: `has never had an answer from ${unreached.join(', ')} ${where}`,
     },
-    lost.length + mute.length > 0 && {
+    lost.length + mute.length + unattended.length > 0 && {
       reason: lost.length > 0 ? 'NeighborLost' : 'NoReports',
-      text: findingsText({ lost, mute, isCutOff }),
+      text: findingsText({ lost, mute, unattended, isCutOff }),
     },
   ].filter((problem) => typeof problem === 'object');
   const type = needsReports ? NEIGHBORS_CONDITION : PEERS_CONDITION;

@@ -22,6 +22,7 @@ export interface NeighborhoodDependencies {
   readonly probes: TcpProbes | undefined;
   saved(): readonly SavedNeighbor[];
   onChange(): void;
+  readonly onLoss: (() => void) | undefined;
 }
 
 export class Neighborhood {
@@ -50,6 +51,11 @@ export class Neighborhood {
       address,
       state: this.neighbors.get(name)!.state,
     }));
+  }
+
+  /** The group has nodes that this one does not watch. */
+  get hasDistantNodes(): boolean {
+    return this.neighbors.size > 0 && this.neighbors.size < this.group.length - 1;
   }
 
   machineOf(node: string): string | undefined {
@@ -123,7 +129,10 @@ export class Neighborhood {
       servingPods: () => this.servingPodsOf(name),
       onChange: () => {
         this.deps.onChange();
-        if (neighbor.isLost && !wasLost) agent.logger.warn({ neighbor: name }, 'lost a neighbor');
+        if (neighbor.isLost && !wasLost) {
+          agent.logger.warn({ neighbor: name }, 'lost a neighbor');
+          this.deps.onLoss?.();
+        }
         if (!neighbor.isLost && wasLost) agent.logger.info({ neighbor: name }, 'a neighbor answers again');
         wasLost = neighbor.isLost;
       },

@@ -5,16 +5,16 @@ import type { NodeView } from '../offline/local-endpoints.js';
 import { DistantNodes } from './distant-nodes.js';
 import type { Neighbor } from './neighbor.js';
 import type { Neighborhood } from './neighborhood.js';
+import { RETURN_MS, UnattendedNodes } from './unattended-nodes.js';
 
 /** For this many heartbeats, a node in a site may not notice that it is offline. */
 const UNNOTICED_HEARTBEATS = 4;
-/** A returning agent needs this long to have its pods marked as ready again. */
-const RETURN_MS = 15_000;
 
 type Survivors = Pick<NodeView, 'answering' | 'lastResorts'>;
 
 export class NodeViews {
   readonly distant: DistantNodes | undefined;
+  readonly unattended: UnattendedNodes;
   /** For each node that the control plane does not hear, the pods that keep their traffic. */
   readonly #survivors = new WeakMap<Neighbor, { readonly pods: Survivors; readonly untilMs: number }>();
   /** For each node that sends no reports, the addresses of the pods that were ready when these stopped. */
@@ -25,12 +25,15 @@ export class NodeViews {
     private readonly neighborhood: Neighborhood,
   ) {
     this.distant = neighborhood.peers && new DistantNodes(neighborhood.peers);
+    this.unattended = new UnattendedNodes(agent, neighborhood);
   }
 
   get all(): NodeView[] {
     const near = Array.from(this.neighborhood.neighbors, ([node, neighbor]) => this.#viewOf(node, neighbor));
-    const distant = this.#findDistantLost().map((node) => ({ node, isLost: true, report: undefined }));
-    return [...near, ...distant].map((view) => ({ ...view, machine: this.neighborhood.machineOf(view.node) }));
+    return [...near, ...this.#findDistantViews()].map((view) => ({
+      ...view,
+      machine: this.neighborhood.machineOf(view.node),
+    }));
   }
 
   #viewOf(node: string, neighbor: Neighbor): NodeView {
@@ -71,13 +74,21 @@ export class NodeViews {
     return this.#lastReady.get(neighbor) ?? [];
   }
 
+  #findDistantViews(): NodeView[] {
+    if (!this.neighborhood.hasDistantNodes) return [];
+    const isDistant = (node: string): boolean => node !== this.agent.nodeName && !this.neighborhood.neighbors.has(node);
+    const lost = new Set(this.#findLost().filter(isDistant));
+    const unattended = this.distant?.unattended.filter((node) => isDistant(node) && !lost.has(node)) ?? [];
+    const lostViews = Array.from(lost, (node) => ({ node, isLost: true, report: undefined }));
+    return [...lostViews, ...this.unattended.viewsOf(unattended)];
+  }
+
   /** A node that reaches none of its neighbors is cut off, and reaches no other node either. */
-  #findDistantLost(): readonly string[] {
+  #findLost(): readonly string[] {
     const { group, neighbors } = this.neighborhood;
-    if (neighbors.size === 0 || neighbors.size >= group.length - 1) return [];
     const isCutOff = [...neighbors.values()].every(({ isLost }) => isLost);
     // The copy of an offline node would keep a loss for as long as the outage lasts.
     const reported = this.agent.endpoints.isOffline ? [] : (this.distant?.lostAmong(group.length) ?? []);
-    return (isCutOff ? group : reported).filter((node) => node !== this.agent.nodeName && !neighbors.has(node));
+    return isCutOff ? group : reported;
   }
 }

@@ -40,6 +40,11 @@ export class PodProbes {
     return [...this.#results].flatMap(([address, { answer }]) => (answer === wanted ? address : []));
   }
 
+  /** False if no pod has been probed. */
+  get allAnswer(): boolean {
+    return this.#results.size > 0 && this.withAnswer('answers').length === this.#results.size;
+  }
+
   /** A server need not react to the probe, so a pod that hangs has failed only if its agent hangs too. */
   judge(isAgentHung: boolean): PodsState {
     const answers = Array.from(this.#results.values(), ({ answer }) => answer);

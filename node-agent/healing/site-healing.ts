@@ -31,6 +31,8 @@ export interface HealingPorts {
   readonly probes?: TcpProbes | undefined;
   readonly holder: AddressHolder;
   readonly store?: Saved<HealingRecord> | undefined;
+  /** Called when a neighbor is lost, since the cause may be on this machine. */
+  readonly onLoss?: () => void;
 }
 
 export class SiteHealing {
@@ -53,9 +55,9 @@ export class SiteHealing {
     private readonly ports: HealingPorts,
     private saved: HealingRecord,
   ) {
-    const { link, probes } = ports;
+    const { link, probes, onLoss } = ports;
     const onChange = (): void => this.#react();
-    this.#neighborhood = new Neighborhood({ agent, link, probes, saved: () => this.saved.neighbors, onChange });
+    this.#neighborhood = new Neighborhood({ agent, link, probes, saved: () => this.saved.neighbors, onChange, onLoss });
     this.#views = new NodeViews(agent, this.#neighborhood);
     this.#ownPods = new PodProbes(probes, () => this.#neighborhood.servingPodsOf(agent.nodeName));
     this.#spares = new SpareStarter(agent.clock, new Set(saved.started));
@@ -172,8 +174,9 @@ export class SiteHealing {
     const { machine } = this.agent;
     const { neighbors, isSmallSite } = this.#neighborhood;
     const before = machine.siteConditions ?? [];
+    const unattended = this.#views.unattended.findVouched();
     machine.siteConditions = [
-      ...neighborConditions({ neighbors, needsReports: isSmallSite, listenError: this.#listenError }),
+      ...neighborConditions({ neighbors, needsReports: isSmallSite, listenError: this.#listenError, unattended }),
       ...this.#address.conditions,
     ];
     if (!deepEqual(before, machine.siteConditions)) this.agent.statusChanged();

@@ -13,11 +13,15 @@ export interface PeerItem {
   readonly isSilent?: true;
   /** The neighbors that it has lost. Absent if there are none, or its word does not count. */
   readonly lost?: readonly string[];
+  /** Likewise, its neighbors without an agent whose pods all answer. */
+  readonly unattended?: readonly string[];
 }
 
 /** A node has no more neighbors. The bound keeps a faulty one from enlarging the feed. */
-const LOST_MAX = 15;
+const NEIGHBORS_MAX = 15;
 const KEY_CHARS = 43;
+
+const bounded = (nodes: readonly string[] = []): string[] => [...new Set(nodes)].slice(0, NEIGHBORS_MAX);
 
 export const peerFeed: NodeFeed<PeerItem> = {
   name: 'peers',
@@ -28,11 +32,13 @@ export const peerFeed: NodeFeed<PeerItem> = {
     const key = node.metadata.annotations?.[NEIGHBOR_KEY_ANNOTATION];
     const isSilent = conditionOf(node.status?.conditions, 'Ready')?.status === 'Unknown';
     const findings = isSilent ? undefined : findingsOf(node);
-    const lost = findings && !findings.isCutOff ? [...new Set(findings.lost)].slice(0, LOST_MAX) : [];
+    const lost = findings?.isCutOff ? [] : bounded(findings?.lost);
+    const unattended = bounded(findings?.unattended);
     return {
       ...(key?.length === KEY_CHARS && { key }),
       ...(isSilent && { isSilent }),
       ...(lost.length > 0 && { lost }),
+      ...(unattended.length > 0 && { unattended }),
     };
   },
 };

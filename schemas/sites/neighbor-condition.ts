@@ -14,6 +14,8 @@ export interface NeighborFindings {
   readonly lost: readonly string[];
   /** The nodes whose machine answers, but whose agent does not. */
   readonly mute: readonly string[];
+  /** The nodes without an agent whose pods all answer. Only a node of a large group reports them. */
+  readonly unattended?: readonly string[];
   /** The node has lost most of its neighbors, so the fault is probably its own. */
   readonly isCutOff: boolean;
 }
@@ -21,13 +23,15 @@ export interface NeighborFindings {
 const LOST = 'gets no answer from ';
 const MUTE = 'gets no reports from the agent of ';
 const MUTE_END = ` on TCP port ${NEIGHBOR_PORT}`;
+const UNATTENDED = 'gets answers from all pods of ';
 const CUT_OFF = 'may be cut off itself';
 
 /** Returns an empty string if there is nothing to say. */
-export function findingsText({ lost, mute, isCutOff }: NeighborFindings): string {
+export function findingsText({ lost, mute, unattended = [], isCutOff }: NeighborFindings): string {
   return [
     ...(lost.length > 0 ? [`${LOST}${lost.join(', ')}`] : []),
     ...(mute.length > 0 ? [`${MUTE}${mute.join(', ')}${MUTE_END}`] : []),
+    ...(unattended.length > 0 ? [`${UNATTENDED}${unattended.join(', ')}`] : []),
     ...(isCutOff ? [CUT_OFF] : []),
   ].join('; ');
 }
@@ -42,5 +46,11 @@ export function findingsOf({ status }: Node): NeighborFindings | undefined {
     clauses
       .filter((clause) => clause.startsWith(start))
       .flatMap((clause) => clause.slice(start.length).replace(MUTE_END, '').split(', '));
-  return { lost: namesAfter(LOST), mute: namesAfter(MUTE), isCutOff: clauses.includes(CUT_OFF) };
+  const unattended = namesAfter(UNATTENDED);
+  return {
+    lost: namesAfter(LOST),
+    mute: namesAfter(MUTE),
+    ...(unattended.length > 0 && { unattended }),
+    isCutOff: clauses.includes(CUT_OFF),
+  };
 }

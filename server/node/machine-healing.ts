@@ -12,6 +12,7 @@ interface HealingParts {
   readonly address: string;
   readonly reportDamage: ReportDamage;
   readonly onNeighbors: (addresses: readonly string[]) => void;
+  readonly onLoss: () => void;
   readonly onHeld: (ip: string | undefined) => void;
 }
 
@@ -44,6 +45,7 @@ export async function openHealing(
         probes: new SocketProbes(clock),
         holder: new LinuxAddressHolder({ ...parts, clock, logger }),
         store: fileOf(HEALING_FILE),
+        onLoss: parts.onLoss,
       });
     },
   };

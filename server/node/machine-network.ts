@@ -75,6 +75,8 @@ export interface MachineNetwork {
   onObstaclesChanged?: () => void;
   /** Whether a pod address belongs to a node of this node's site. */
   isInOwnSite?(address: string): boolean;
+  /** Installs the routes to other nodes' pods again. */
+  repairRoutes?(): void;
   /**
    * Starts routing Services as the control plane specifies. `placeOf` receives the pods' gateway address, and whether
    * they have IPv6.

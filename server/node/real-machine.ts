@@ -147,6 +147,7 @@ export async function startRealMachine(
           address: address.current,
           reportDamage: damage.report,
           onNeighbors: (neighbors) => void firewall.update({ neighbors }),
+          onLoss: () => network.repairRoutes?.(),
           onHeld: (ip) => ingressProxy.openToSite(ip),
         })
       : undefined;

@@ -133,6 +133,10 @@ export class ClusterNetwork {
     return isInOwnSite(this.#ranges?.items.values() ?? [], address);
   }
 
+  repairRoutes(): void {
+    this.#paths?.repairRoutes();
+  }
+
   /** Starts synchronizing Service rules and routes to other nodes' pods with the control plane. */
   async follow(feeds: FeedSubscriptions, node: string, resolveContext: Followed['resolveContext']): Promise<void> {
     this.#followed = { feeds, node, resolveContext };

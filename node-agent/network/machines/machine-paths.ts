@@ -31,6 +31,10 @@ const NEWS_DELAY_MS = 1_000;
  */
 const SETTLED_PROBE_INTERVAL_MS = 20_000;
 
+const REPAIR_INTERVAL_MS = 1_000;
+/** By then, the rounds have moved the traffic to the tunnel, whose routes outlast the interface. */
+const REPAIR_ATTEMPTS_MAX = 30;
+
 export interface MachinePathsOptions {
   /** This machine's pod range. */
   readonly range: IpRange;
@@ -85,6 +89,7 @@ export class MachinePaths {
   #waiting: { updatesRoutes: boolean } | undefined;
   /** When the routes were last installed. */
   #updatedMs = 0;
+  #repairTimer: Timer | undefined;
   #isStopped = false;
 
   private constructor(
@@ -115,10 +120,25 @@ export class MachinePaths {
     this.#nextRound(PROBE_INTERVAL_MS);
   }
 
+  /** The kernel deletes the routes through an interface that goes down, and refuses them until it is up again. */
+  repairRoutes(attemptsLeft = REPAIR_ATTEMPTS_MAX): void {
+    const retry = (): void => {
+      this.#repairTimer?.cancel();
+      if (this.#isStopped || attemptsLeft <= 1) return;
+      this.#repairTimer = this.options.clock.after(REPAIR_INTERVAL_MS, () => this.repairRoutes(attemptsLeft - 1));
+    };
+    const repair = async (): Promise<void> => {
+      if (this.#isStopped || !this.#peers.some(({ choice }) => choice.state.transport === 'link')) return;
+      await this.kernel.putRoutes(this.#peers, hopsTo(this.#peers, this.#isHub));
+    };
+    this.#working = this.#working.then(repair).catch(retry);
+  }
+
   /** Leaves the routes and interfaces in place. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
+    this.#repairTimer?.cancel();
     await this.#working;
     for (const probes of this.#probes.values()) probes.close();
   }

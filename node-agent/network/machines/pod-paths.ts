@@ -69,6 +69,11 @@ export class PodPaths {
     return [{ range, machine, next: isOwn ? undefined : next, isMetered, ...forWireguard }];
   }
 
+  repairRoutes(): void {
+    this.four.repairRoutes();
+    this.six?.repairRoutes();
+  }
+
   /** Leaves the routes and interfaces in place. */
   async stop(): Promise<void> {
     await Promise.all([this.four.stop(), this.six?.stop()]);

@@ -8,6 +8,7 @@ const NEIGHBOR = `${HEALING}neighbor.js`;
 const PODS = `${HEALING}pod-probes.js`;
 const VIEWS = `${HEALING}node-views.js`;
 const DISTANT = `${HEALING}distant-nodes.js`;
+const UNATTENDED = `${HEALING}unattended-nodes.js`;
 const SLICES = 'node-agent/offline/corrected-slices.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
@@ -36,6 +37,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['an offline node misses the loss of its runtime', `${HEALING}site-healing.js`, 'machine.checkRuntime()', '0'],
   ['a large cluster ignores distant deaths', DISTANT, 'WITNESSES_MIN = 2', 'WITNESSES_MIN = 7'],
   ['one witness withdraws a node everywhere', DISTANT, 'WITNESSES_MIN = 2', 'WITNESSES_MIN = 1'],
+  ['a large cluster withdraws pods without an agent', UNATTENDED, 'VOUCH_AFTER_MS = 8_000', 'VOUCH_AFTER_MS = 60_000'],
   ['a node that is cut off keeps distant pods', VIEWS, 'isCutOff ? group', 'false ? group'],
   ['each node of a large cluster watches all', `${HEALING}choose-neighbors.js`, '<= SITE_NODES_MAX', '<= Infinity'],
 ];
@@ -76,8 +78,15 @@ export const testedNeighborMutations: readonly TestedMutation[] = [
     ...WITNESSES,
     name: 'neighbors: a witness that is cut off is believed',
     module: 'schemas/messages/peer-feed.js',
-    find: '&& !findings.isCutOff',
-    replace: '',
+    find: 'findings?.isCutOff',
+    replace: 'false',
+  },
+  {
+    name: 'neighbors: a node vouches for a neighbor whose pod has failed',
+    test: 'unit/node-agent/healing/unattended-nodes',
+    module: UNATTENDED,
+    find: '!neighbor.pods.allAnswer',
+    replace: 'false',
   },
   {
     ...PROBES,

@@ -128,15 +128,28 @@ async function closedPort(rack: Rack): Promise<void> {
 async function agentRestart(rack: Rack): Promise<void> {
   const { network, random, tillNode: victim } = rack;
   if (rack.isSmall && random.chance(0.3)) return lostAgentOfHiddenPods(rack);
-  const isLong = rack.isSmall && random.chance(0.5);
+  if (!rack.isSmall && random.chance(0.3)) return crashWithoutAgent(rack);
+  const isLong = random.chance(rack.isSmall ? 0.5 : 0.7);
   rack.count(isLong ? 'lost agent' : 'agent restart');
   network.arePodsIsolated = !isLong && random.chance(0.3);
   network.arePodsTaciturn = !isLong && random.chance(0.5);
   victim.crashAgent();
-  await expectNoAlarm(rack, 'pods that answer keep their traffic without an agent', isLong ? 120_000 : 12_000, victim);
+  const longMs = rack.isSmall ? 120_000 : 45_000;
+  await expectNoAlarm(rack, 'pods that answer keep their traffic without an agent', isLong ? longMs : 12_000, victim);
   victim.startAgent();
   await expectNoAlarm(rack, 'the return of an agent withdraws no pod', 20_000, victim);
   network.arePodsIsolated = network.arePodsTaciturn = false;
+}
+
+async function crashWithoutAgent(rack: Rack): Promise<void> {
+  const victim = rack.random.pick(rack.others(rack.tillNode));
+  rack.count('crash without an agent');
+  victim.crashAgent();
+  await expectNoAlarm(rack, 'pods that answer keep their traffic without an agent', 35_000, victim);
+  victim.stopEngine(false);
+  await rack.within(12_000, 'traffic leaves pods that have died without an agent', () => isAvoided(rack, victim));
+  victim.startEngine();
+  victim.startAgent();
 }
 
 async function lostAgentOfHiddenPods(rack: Rack): Promise<void> {

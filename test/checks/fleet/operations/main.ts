@@ -18,6 +18,7 @@ import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
 import { externalIp } from './external-ip.js';
 import { falseAlarms } from './false-alarms.js';
+import { linkFlap } from './link-flap.js';
 import { formats } from './formats.js';
 import { interruptedSetup } from './interrupted-setup.js';
 import { machineDefaults } from './machine-defaults.js';
@@ -60,6 +61,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'early-worker': earlyWorker,
   'external-ip': externalIp,
   'false-alarms': falseAlarms,
+  'link-flap': linkFlap,
   formats,
   'interrupted-setup': interruptedSetup,
   'machine-defaults': machineDefaults,
@@ -109,6 +111,7 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'data-path': 2,
   'external-ip': 2,
   'false-alarms': 3,
+  'link-flap': 3,
   manual: 3,
   'moving-volumes': 3,
   'pool-failover': 3,
@@ -122,6 +125,7 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
 const machineCounts: Readonly<Record<string, number>> = { 'machine-defaults': 1, repairs: 6, 'repairs-virtual-ips': 6 };
 /** These run on one Ethernet, which virtual IPs need. All others run on a cloud's network. */
 const onEthernet: readonly string[] = [
+  'link-flap',
   'machines-virtual-ips',
   'manual',
   'new-address-of-three-virtual-ips',

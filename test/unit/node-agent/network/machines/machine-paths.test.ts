@@ -133,3 +133,33 @@ test('a peer of version 0.2.0, which drops WireGuard at once, causes an outage o
 test('the long outage between two machines of version 0.2.0 is detected', async (t) => {
   t.true((await allSeeds(0, 2)).some(({ outageMs }) => outageMs >= 10_000));
 });
+
+async function startOnSharedSubnet() {
+  const clock = new ManualClock();
+  const link = { isUp: true, hasRoutes: false };
+  const putRoutes = async (): Promise<void> => {
+    if (!link.isUp) throw new Error('Nexthop has invalid gateway');
+    link.hasRoutes = true;
+  };
+  const ports: PathPorts = {
+    kernel: { routes: async () => '', putTunnel: async () => {}, putWireguard: async () => {}, putRoutes },
+    bind: async () => Object.assign(new EventEmitter(), { send: () => {}, close: () => {} }),
+  };
+  const networks = [parseIpRange('192.168.0.0/24')!];
+  const fixed = { mtuBytes: 100, tunnel: {} as Tunnel, mark: '0000001', logger: silentLogger };
+  const paths = await MachinePaths.open({ ...fixed, networks, range: RANGES[0]!, clock }, ports);
+  paths.set([{ range: RANGES[1]!, machine: '192.168.0.2', next: '192.168.0.2' }]);
+  await clock.advance(1);
+  return { clock, link, paths };
+}
+
+test('a repair installs the routes within a second of the return of their interface', async (t) => {
+  const { clock, link, paths } = await startOnSharedSubnet();
+  Object.assign(link, { isUp: false, hasRoutes: false });
+  paths.repairRoutes();
+  for (let second = 0; second < 3; second++) await clock.advance(TICK_MS);
+  link.isUp = true;
+  t.false(link.hasRoutes);
+  await clock.advance(TICK_MS);
+  t.true(link.hasRoutes);
+});
