@@ -74,7 +74,7 @@ export interface ListedPod {
   readonly status: { readonly podIP?: string; readonly conditions?: readonly { type: string; status: string }[] };
 }
 
-async function loadWebImage(machine: LabMachine): Promise<void> {
+export async function loadWebImage(machine: LabMachine): Promise<void> {
   const docker = new Docker(machine.docker);
   await eventually(async () => void (await docker.ping()));
   await buildBusyboxImage(docker, WEB_IMAGE, {
@@ -96,10 +96,12 @@ export async function createWebCluster(
     for (const machine of others) await mustRunOn(machine, 'join', token, '--runtime', 'docker');
     await sees(first, ['m1 control', 'm2 control', 'm3 control']);
   });
-  await progress.step('a web server on each machine', async () => {
-    await applyText(first, MANIFEST);
-    await waitForPods(first, 'web', machines.length);
-  });
+  await progress.step('a web server on each machine', () => deployWeb(machines));
+}
+
+export async function deployWeb(machines: readonly LabMachine[]): Promise<void> {
+  await applyText(machines[0]!, MANIFEST);
+  await waitForPods(machines[0]!, 'web', machines.length);
 }
 
 export async function applyText(machine: LabMachine, manifest: string): Promise<void> {

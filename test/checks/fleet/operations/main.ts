@@ -36,6 +36,7 @@ import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
+import { releasedNode } from './released-node.js';
 import { releasedUpgrade } from './released-upgrade.js';
 import { repairs } from './repairs.js';
 import { returningNode } from './returning-node.js';
@@ -83,6 +84,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'recovery-virtual-ips': recovery,
   'refused-joins': refusedJoins,
   'released-backup': releasedBackup,
+  'released-node': releasedNode,
   'released-upgrade': releasedUpgrade,
   repairs,
   'repairs-virtual-ips': repairs,
@@ -116,6 +118,7 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'moving-volumes': 3,
   'pool-failover': 3,
   'public-address': 3,
+  'released-node': 3,
   'released-upgrade': 4,
   'returning-node': 3,
   'stopped-forwarding': 3,

@@ -39,7 +39,7 @@ interface Pod {
 }
 
 /** Returns the command's output. */
-async function run(version: string, machine: LabMachine, ...words: readonly string[]): Promise<string> {
+export async function run(version: string, machine: LabMachine, ...words: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runVersionOn(version, machine, ...words);
   assert.equal(code, 0, `${machine.plan.name}: troupe ${words.join(' ')}: ${stdout}${stderr}`);
   return stdout + stderr;
