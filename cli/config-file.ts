@@ -37,7 +37,7 @@ export function expandConfigFile(program: Command, words: readonly string[]): re
 
 /** Returns the flags that the file has a key for, even with the value false. Throws one line if the file is invalid. */
 export function configuredFlags(command: Command, file: string): string[] {
-  flagsInFile(command, file, new Set());
+  flagsInFile(command, file);
   return readEntries(file).map(({ key }) => optionForKey(command, key).long!);
 }
 
@@ -58,7 +58,7 @@ function givenFlags(command: Command, args: readonly string[]): { option: Option
 }
 
 /** Overridden entries are validated too, so that the file stays usable without the flag. */
-function flagsInFile(command: Command, file: string, overridden: ReadonlySet<string>): string[] {
+export function flagsInFile(command: Command, file: string, overridden: ReadonlySet<string> = new Set()): string[] {
   const lines = new Map<string, number>();
   return readEntries(file).flatMap(({ key, value, line }) => {
     try {

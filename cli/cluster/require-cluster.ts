@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { type ClusterFlags, type FoundCluster, findCluster, type Place } from '../../client/find-cluster.js';
 import { shellWord } from '../../schemas/text/shell-word.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
+import { stderr } from '../../server/process/terminal.js';
 import { adviseOnMissingCluster, describeCluster, withRunningClusters } from './describe-clusters.js';
 
 /** Whether the cluster's files are on this machine. */
@@ -14,11 +15,24 @@ const isMissing = (found: FoundCluster): boolean =>
 /** For a command that needs the cluster's files, and not only its API. */
 export function requireLocal(found: FoundCluster | undefined): FoundCluster {
   if (!found) throw new Error(`no cluster found: ${adviseOnMissingCluster()}`);
-  if (isLocal(found)) return found;
+  if (isLocal(found)) {
+    warnOfIgnoredKubeconfig(found);
+    return found;
+  }
   if (isMissing(found))
     throw new Error(`kubeconfig ${found.kubeconfigs.join(', ')} not found: ${adviseOnMissingCluster()}`);
   const fix = "run it on the cluster's machine, with --data DIR or without KUBECONFIG";
   throw new Error(withRunningClusters(`found ${describeCluster(found)}, but this command needs its files: ${fix}`));
+}
+
+/** Some commands look in other places first, as their released versions did, and then disagree with the rest. */
+function warnOfIgnoredKubeconfig(found: FoundCluster): void {
+  const usual = findCluster({});
+  if (found.place === 'flag' || usual?.place !== 'KUBECONFIG' || !isLocal(usual)) return;
+  if (usual.data === found.data && usual.fleet === found.fleet) return;
+  stderr.line(
+    `Warning: this acts on ${describeCluster(found)}, although KUBECONFIG selects ${describeCluster(usual)}. Use --data DIR to choose.`,
+  );
 }
 
 /** For a command that deletes or replaces data. Only a flag, or one of the `places`, may have selected the cluster. */

@@ -19,6 +19,7 @@ import { type Reporter, StackError } from './stack-error.js';
 import { goesFirst, idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-objects.js';
 import { type Survey, surveyCluster } from './survey.js';
 import { refuseTakenDomains } from './taken-domains.js';
+import { findTakenPorts } from './taken-ports.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { HistoryStore } from './history-store.js';
@@ -116,6 +117,10 @@ export async function deployStack(
     },
     ports,
   );
+  const takenPorts = isDistributed(survey.namespace) ? [] : await findTakenPorts(api, stack, plan, survey);
+  if (options.dryRun) for (const text of takenPorts) reporter.warn(text);
+  else if (takenPorts.length > 0)
+    throw new StackError('a port is taken; nothing was changed: free it, or publish another', takenPorts);
   if (options.dryRun) await ports.prepareVolumes?.(plan);
   if (options.dryRun)
     return {

@@ -17,7 +17,7 @@ interface ServiceSpec {
 const NETWORK_PREFIXES = [networkLabel('x').slice(0, -1), SHARED_NETWORK_PREFIX];
 
 /** Domains and published ports. */
-function entrancesOf(object: Described): string[] {
+export function entrancesOf(object: Described): string[] {
   if (object.kind === 'Ingress') return [idOf(object)];
   if (isWorkload(object))
     return (templateOf(object).spec!.containers[0]!.ports ?? []).flatMap(({ hostPort, protocol = 'TCP' }) =>

@@ -1,9 +1,6 @@
 /** `troupe settings set` and `unset` for a cluster of `troupe up`. A running cluster is restarted. */
 import path from 'node:path';
 import type { ChangeOptions } from '../../../fleet/settings/change-settings.js';
-import { checkSettings } from '../../../fleet/settings/check-settings.js';
-import { embedFiles } from '../../../fleet/settings/setting-files.js';
-import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { machineFiles, type PersistedMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
@@ -15,6 +12,7 @@ import { hasLifetime, isKept } from '../up/flag-lifetimes.js';
 import { parseFlagValues, pickFlags, toArguments } from '../up/flag-values.js';
 import type { StartRecord } from '../up/kept-settings.js';
 import { MACHINE_FIELDS } from '../up/machine-settings.js';
+import { assertOwnEdgeAddress, checkFlags } from './check-flags.js';
 import { planChange, type SettingsChange } from './plan-change.js';
 import { isContainerInit, openRestarter, type Restarter } from './restart-single-node.js';
 import { readSingleNodeState, resolveFlagName, type SingleNodeState } from './single-node-state.js';
@@ -39,8 +37,10 @@ async function change(data: string, wanted: SettingsChange, options: ChangeOptio
   const restarter = run && !isContainerInit(run) ? await openRestarter(data, run, before, progress) : undefined;
   for (const flag of flags) restarter?.assertChangeable(flag);
   if (isApplied(before, wanted)) return progress.print('These settings are already applied.');
+  assertOwnEdgeAddress(wanted.set);
+  if (restarter) await restarter.check(after);
   // Otherwise one missing file would prevent the removal of the setting that names another.
-  if (restarter || wanted.unset.length === 0) await check(after, restarter !== undefined);
+  else if (wanted.unset.length === 0) await checkKept(after);
   const names = flags.join(', ');
   if (options.dryRun) return progress.print(`${names} would change. No changes were made (--dry-run).`);
   const revert = save(data, before, after, wanted.unset);
@@ -58,12 +58,8 @@ function isApplied({ flags, kept, pending }: SingleNodeState, { set, unset }: Se
   return Object.entries(set).every(isSet) && unset.every(isUnset);
 }
 
-/** Finds most mistakes before the cluster stops. A fleet restricts the audit log's path, so that is not checked. */
-async function check({ flags, settings, pending }: StartRecord, isRunning: boolean): Promise<void> {
-  const all = { ...pickFlags(flags, (flag) => isRunning || isKept(flag)), ...settings, ...pending };
-  const checked = pickFlags(all, (flag) => settingCatalog().has(flag) && flag !== '--audit-log-path');
-  await checkSettings(embedFiles(checked), checked);
-}
+const checkKept = ({ flags, settings, pending }: StartRecord): Promise<void> =>
+  checkFlags({ ...pickFlags(flags, isKept), ...settings, ...pending });
 
 /** Returns a function that restores the files. */
 function save(data: string, before: SingleNodeState, after: StartRecord, unset: readonly string[]): () => void {

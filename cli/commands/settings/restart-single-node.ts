@@ -8,15 +8,19 @@ import { takeDown } from '../../../server/lifecycle/down.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { type RunFile, runningCluster } from '../../../server/process/run-file.js';
-import { configuredFlags } from '../../config-file.js';
+import { configuredFlags, flagsInFile } from '../../config-file.js';
 import { hasLifetime, isKept } from '../up/flag-lifetimes.js';
-import { createUpParser, describeFlags, pickFlags, toArguments } from '../up/flag-values.js';
+import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from '../up/flag-values.js';
+import type { StartRecord } from '../up/kept-settings.js';
+import { checkFlags } from './check-flags.js';
 import { readSingleNodeState, type SingleNodeState } from './single-node-state.js';
 import { findUnit, restartUnit } from './systemd-unit.js';
 
 export interface Restarter {
   /** Throws a one-line Error if the flag comes from a place that would override a change. */
   assertChangeable(flag: string): void;
+  /** Throws a one-line Error if the cluster would not start with these flags, and the file as it is now. */
+  check(record: StartRecord): Promise<void>;
   /** Resolves when the cluster is ready again. `typed` are the flags of its command line. */
   restart(typed: SettingFlags): Promise<void>;
 }
@@ -32,7 +36,11 @@ export async function restartSingleNode(data: string): Promise<void> {
     );
   if (isContainerInit(run)) throw new Error('Troupe is the main process of its container: restart the container');
   const state = readSingleNodeState(data);
-  await (await openRestarter(data, run, state, new Progress())).restart(state.typed);
+  const restarter = await openRestarter(data, run, state, new Progress());
+  await restarter.check(state).catch((error: Error) => {
+    throw new Error(`the cluster keeps running, because it would not start again: ${error.message}`);
+  });
+  await restarter.restart(state.typed);
 }
 
 /** Throws a one-line Error if the cluster could not be started again, for example because its file is invalid. */
@@ -55,6 +63,12 @@ export async function openRestarter(
       if (configured.includes(flag)) throw new Error(`${config} sets ${flag}: edit that file, and run \`${restart}\``);
       if (unit && flag in state.typed)
         throw new Error(`the systemd unit ${unit.name} passes ${flag}: remove it there first, and run \`${restart}\``);
+    },
+    check({ settings, pending, typed }) {
+      // A unit may pass other flags by now.
+      if (unit) return checkFlags({ ...pickFlags(settings, (flag) => !(flag in state.typed)), ...pending });
+      const inFile = config === undefined ? {} : parseFlagValues(flagsInFile(createUpParser(), config), cwd);
+      return checkFlags({ ...settings, ...pending, ...inFile, ...flagsToRepeat(typed) });
     },
     restart: (typed) => (unit ? restartUnit(unit, data, progress) : restartDetached(data, typed, cwd, progress)),
   };

@@ -29,8 +29,13 @@ const NAME = 'Name of the stack (default: that of the Compose file in this direc
 const PROJECT_NAME = 'Name of the stack, in place of the argument';
 
 /** Adds what `resolveTarget` reads. */
-const withTarget = (command: Command): Command =>
-  withNamespace(command).argument('[name]', NAME).option('-p, --project-name <name>', PROJECT_NAME);
+function withTarget(command: Command): Command {
+  const file = command.name() === 'logs' ? '--file <file>' : '-f, --file <file>'; // There, -f follows.
+  return withNamespace(command)
+    .argument('[name]', NAME)
+    .option('-p, --project-name <name>', PROJECT_NAME)
+    .option(file, "Compose file that gives the stack's name", collect);
+}
 
 function collectScale(text: string, earlier: ReadonlyMap<string, number> = new Map()): Map<string, number> {
   const [, service, count] = /^([^=]+)=(\d{1,9})$/.exec(text) ?? [];

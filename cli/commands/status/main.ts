@@ -1,7 +1,6 @@
 /** `troupe status`: lists the clusters running on this machine. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetHealth } from '../../../schemas/fleet/fleet-health.js';
 import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
@@ -110,7 +109,7 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
   const isExcluded = isRoot() && readExclusion(fleet) !== undefined;
   const [nodes, health, ofNonVoting] = await Promise.all([
-    own && countNodesWithTimeout({ kubeconfig: directory.kubeconfig }),
+    own && countNodes({ kubeconfig: directory.kubeconfig }),
     isExcluded ? undefined : measureFleet(directory),
     isRoot() ? measureNonVoting(directory) : [],
   ]);
@@ -144,9 +143,6 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
 const pausedPodsIn = (agentDirectory: string): Promise<PausedPod[] | undefined> =>
   readPausedPods(new FileAgentState(path.join(agentDirectory, 'agent.json')));
 
-const countNodesWithTimeout = (where: ConnectOptions): Promise<number | undefined> =>
-  Promise.race([countNodes(where), pause(answerDeadlineMs, undefined, { ref: false })]);
-
 function describeNoCluster(wanted: string | undefined): string {
   const directory = wanted ?? likelyDirectory();
   const where = wanted === undefined ? 'on this machine' : `in ${displayPath(wanted)}`;
@@ -157,7 +153,7 @@ function describeNoCluster(wanted: string | undefined): string {
 
 async function statusOf({ directory, run, since }: RunningCluster): Promise<ClusterStatus> {
   const { url, runtime, pid } = run;
-  const nodes = await countNodesWithTimeout({ data: directory });
+  const nodes = await countNodes({ data: directory });
   return {
     folder: directory,
     api: url,
@@ -173,8 +169,10 @@ async function statusOf({ directory, run, since }: RunningCluster): Promise<Clus
 async function countNodes(where: ConnectOptions): Promise<number | undefined> {
   try {
     const client = await ClusterClient.connect(where, MACHINE_CLIENT);
-    const { items, metadata } = await client.get<NodeCount>('/api/v1/nodes', { limit: '1' });
-    client.close();
+    const call = { query: { limit: '1' }, signal: AbortSignal.timeout(answerDeadlineMs) };
+    const { items, metadata } = await client
+      .json<NodeCount>('GET', '/api/v1/nodes', call)
+      .finally(() => client.close());
     return items.length + (metadata.remainingItemCount ?? 0);
   } catch {
     return undefined;

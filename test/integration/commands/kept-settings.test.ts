@@ -1,6 +1,6 @@
 /** What a cluster of `troupe up` keeps across a start, `troupe restart` and `troupe settings`. */
 import { once } from 'node:events';
-import { rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -14,6 +14,7 @@ import { freePort, NatsServer } from '../../harness/cluster/nats-server.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { RedisServer } from '../../harness/cluster/redis-server.js';
 import { newDataDirectory, runTroupe } from '../../harness/cluster/troupe-process.js';
+import { deadlineFor } from '../../harness/deadlines.js';
 import { skipIf } from '../../harness/skip-if.js';
 import {
   embeddedSamples,
@@ -147,4 +148,26 @@ test.serial('restart repeats the file and the access flags, and settings changes
 
   await place.run('settings', 'unset', 'token-auth-file', 'enable-admission-plugins');
   t.deepEqual([await place.acceptsToken(), await place.alwaysPulls()], [false, false]);
+});
+
+test.serial('a restart or a change that could not work leaves the cluster running', async (t) => {
+  const place = new Place(t);
+  const samples = embeddedSamples(await samplePlaces(t, place));
+  const policy = samples['--audit-policy']!;
+  const log = `--audit-log-path=${samples['--audit-log-path']}`;
+  await place.run('up', '--detach', '--runtime=simulated', '--api=127.0.0.1:0', `--audit-policy=${policy}`, log);
+  const { pid } = runningCluster(place.data)!;
+  await t.throwsAsync(place.run('settings', 'set', '--edge-address=192.0.2.99'), { message: /not an address of this/ });
+  renameSync(policy, `${policy}.moved`);
+  await t.throwsAsync(place.run('restart'), { message: /the cluster keeps running, .*--audit-policy/ });
+  t.is(runningCluster(place.data)?.pid, pid);
+});
+
+test.serial('status ends although the cluster is frozen', async (t) => {
+  const place = new Place(t);
+  await place.run('up', '--detach', '--runtime=simulated', '--api=127.0.0.1:0');
+  const { pid } = runningCluster(place.data)!;
+  process.kill(pid, 'SIGSTOP');
+  t.timeout(deadlineFor(15_000), 'status waits for the cluster');
+  t.regex(await place.run('status').finally(() => process.kill(pid, 'SIGCONT')), /unreachable/);
 });

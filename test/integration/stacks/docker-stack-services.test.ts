@@ -1,6 +1,8 @@
 /** Real containers of a stack behave as under Docker. */
 import { networkInterfaces } from 'node:os';
 import test from 'ava';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
 import { onCluster, type OnCluster } from '../../harness/cluster/on-cluster.js';
@@ -118,4 +120,27 @@ check('a published port answers on 127.0.0.1 with two replicas, then with one, a
   }
   await stack.ok('rm local');
   await answers('');
+});
+
+check('a port that is published in another way is refused before anything changes', async (t, { troupe }) => {
+  await buildBusyboxImage(new Docker(), image);
+  const [stack, port] = [new StackCli(troupe.kubeconfig), await freePort()];
+  const deploy = (name: string, scale: number) =>
+    stack.deploy(name, { services: { api: { ...idle, ports: [`${port}:81`], scale } } });
+  const holders = { 1: 'service api of stack first', 2: 'Service first/api-published' };
+  for (const scale of [1, 2] as const) {
+    await deploy('first', scale);
+    const message = new RegExp(`port ${port}/TCP of service api is already in use by ${holders[scale]}`);
+    await t.throwsAsync(deploy('second', 3 - scale), { message });
+  }
+  await stack.ok('rm first');
+  // Another cluster serves its published ports in this way.
+  const server = createServer((socket) => socket.destroy());
+  await until(
+    () => once(server.listen(port, '127.0.0.1'), 'listening').then(Boolean, () => false),
+    (isListening) => isListening,
+  );
+  t.teardown(() => void server.close());
+  await t.throwsAsync(deploy('second', 2), { message: /already in use by another cluster or program/ });
+  t.notRegex((await stack.ok('ls')).stdout, /second/);
 });

@@ -34,3 +34,17 @@ test('in a subdirectory with KUBECONFIG, commands agree that the cluster runs, a
   t.falsy(runningCluster(data));
   t.true(existsSync(path.join(data, 'store')));
 });
+
+test("a command that prefers its directory's cluster to that of KUBECONFIG says so", async (t) => {
+  const cwd = newDataDirectory();
+  t.teardown(() => rmSync(cwd, { recursive: true, force: true }));
+  const [near, far] = await Promise.all([startTroupe(t, { data: path.join(cwd, '.troupe') }), startTroupe(t)]);
+  const run = (words: string, KUBECONFIG: string) =>
+    promisify(execFile)(...commandOf(words.split(' ')), { cwd, env: { ...process.env, KUBECONFIG } });
+  for (const words of ['settings', 'backup save ./objects'])
+    t.regex(
+      (await run(words, far.kubeconfig)).stderr,
+      /acts on the cluster in \S*\.troupe, although KUBECONFIG selects/,
+    );
+  t.notRegex((await run('settings', near.kubeconfig)).stderr, /Warning/);
+});
