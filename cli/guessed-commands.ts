@@ -15,6 +15,8 @@ function adviceForStack(next: string): string | undefined {
 /** Returns undefined unless the command would refuse `next`, its first argument. */
 export function adviceForGuess(word: string, next: string): string | undefined {
   if (definedName(word) === 'stack') return adviceForStack(next);
+  if (word === 'up' && (next === '-f' || next === '--file'))
+    return `to run a Compose file, start a cluster, and run ${commandText('stack', 'up -f compose.yaml')}`;
   if (next.startsWith('-')) return undefined;
   if (word === 'node') return `to list, drain or remove nodes, run ${commandText('machines', '--help')}`;
   if (word === 'run')

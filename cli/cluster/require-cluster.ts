@@ -16,7 +16,7 @@ const isMissing = (found: FoundCluster): boolean =>
 export function requireLocal(found: FoundCluster | undefined): FoundCluster {
   if (!found) throw new Error(`no cluster found: ${adviseOnMissingCluster()}`);
   if (isLocal(found)) {
-    warnOfIgnoredKubeconfig(found);
+    warnOfOtherCluster(found);
     return found;
   }
   if (isMissing(found))
@@ -26,12 +26,13 @@ export function requireLocal(found: FoundCluster | undefined): FoundCluster {
 }
 
 /** Some commands look in other places first, as their released versions did, and then disagree with the rest. */
-function warnOfIgnoredKubeconfig(found: FoundCluster): void {
+export function warnOfOtherCluster(found: FoundCluster): void {
   const usual = findCluster({});
-  if (found.place === 'flag' || usual?.place !== 'KUBECONFIG' || !isLocal(usual)) return;
+  if (found.place === 'flag' || !usual || !isLocal(usual)) return;
   if (usual.data === found.data && usual.fleet === found.fleet) return;
+  const selector = usual.place === 'KUBECONFIG' ? 'KUBECONFIG' : 'this directory';
   stderr.line(
-    `Warning: this acts on ${describeCluster(found)}, although KUBECONFIG selects ${describeCluster(usual)}. Use --data DIR to choose.`,
+    `Warning: this acts on ${describeCluster(found)}, although ${selector} selects ${describeCluster(usual)}. Use --data DIR to choose.`,
   );
 }
 

@@ -41,6 +41,8 @@ export const withDataFlag = (command: Command): Command =>
 export const withCluster = (command: Command): Command =>
   withDataFlag(
     withKubeconfig(command, 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)'),
+  ).hook('preAction', async () =>
+    (await import('../cluster/prepare-errors.js')).warnOfLostAddress(givenFlags(command)),
   );
 
 /** Makes a command that deletes or replaces stored data refuse a cluster that is neither named nor in these places. */

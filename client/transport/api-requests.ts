@@ -22,6 +22,8 @@ export interface HttpCall extends ApiCall {
   /** How long the connection may be silent. Zero means forever. */
   readonly silenceMs?: number;
   readonly retry?: RetryPolicy;
+  /** For a request that the user has not asked for. */
+  readonly ignoresWarnings?: boolean;
 }
 
 export interface RequestSettings {
@@ -97,7 +99,7 @@ export class ApiRequests implements ApiTransport {
       let response: IncomingMessage | undefined;
       try {
         response = await this.connections.send(access, raw);
-        for (const text of warningsOf(response)) this.#warn(text);
+        if (!call.ignoresWarnings) for (const text of warningsOf(response)) this.#warn(text);
         if (response.statusCode! >= 400) throw await readStatusError(response);
         return await read(response, access);
       } catch (error) {

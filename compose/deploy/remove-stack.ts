@@ -205,7 +205,9 @@ async function findForeign(api: StackApi, stack: string, deleted: readonly KubeO
     !isForIssuance(object) &&
     !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
-    const list = await api.request<ObjectList>('GET', pathOf(type, api.namespace)).catch(ignoring(403, 404, 503));
+    const list = await api
+      .request<ObjectList>('GET', pathOf(type, api.namespace), { ignoresWarnings: true })
+      .catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];
     return list.items
       .map((item) => ({ ...item, kind: type.kind }))

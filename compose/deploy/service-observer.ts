@@ -177,6 +177,8 @@ export class ServiceObserver {
     const refusal = states.length < wanted ? this.#eventsOf(owner).at(-1) : undefined;
     if (refusal?.reason === 'FailedCreate' && !this.#isMakingRoom())
       return lasting(this.#ageMs(`${uid} refused`), GRACE_MS, `cannot create its pods: ${refusal.message}`);
+    if (done.length < wanted && workload['spec'].paused === true)
+      return lasting(this.#ageMs(`${uid} paused`), GRACE_MS, 'is paused: `kubectl rollout resume` continues it');
     if (done.length < wanted) return starting(old.some(isTerminating) ? 'stopping its old pods' : `starting${count}`);
     if (service.mustComplete && wanted > 0) return starting('running to completion');
     if (workload.kind !== 'Job' && (done.length > wanted || old.some((pod) => !isTerminating(pod))))

@@ -11,7 +11,7 @@ import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
-import { down } from '../../server/lifecycle/down.js';
+import { takeDown } from '../../server/lifecycle/down.js';
 import { createFleet, buildFleetConfig, type InitOptions } from '../install/init.js';
 import { emptyDirectory, MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
@@ -30,7 +30,8 @@ import { joinLists } from '../../server/flags/list-flag.js';
  */
 const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-user.target.wants/troupe.service' };
 
-export function migrateToFleet(from: string, options: InitOptions): Promise<string> {
+/** `notices` are printed after the plan. */
+export function migrateToFleet(from: string, options: InitOptions, notices: readonly string[]): Promise<string> {
   return withOldCluster(from, async (old) => {
     const requestedRange = parseServiceRangeFlag(joinLists(options.settings?.['--service-cidr']))?.range;
     if (!old.info.isEncrypted) await loadServiceRange(old.store, requestedRange);
@@ -55,7 +56,7 @@ export function migrateToFleet(from: string, options: InitOptions): Promise<stri
           ? [`the cluster in ${from} would also start at the next boot: run \`systemctl disable troupe\``]
           : []),
       ],
-      notice: noticeOf(old.info),
+      notice: [noticeOf(old.info), ...notices].join('\n'),
       write: (progress) => copyData(old, fleet, nodes, progress),
     });
   });
@@ -70,7 +71,7 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
   const { data, cluster, ports } = fleet;
   const { directory } = old.info;
   // Containers outlive a Ctrl-C, and would keep writing to their volumes.
-  await down({ data: directory, purge: false, yes: false });
+  await takeDown({ data: directory, purge: false, yes: false }, progress);
   const [oldVolumes, volumesDirectory] = [
     path.join(directory, claimedVolumes),
     path.join(data, 'node', claimedVolumes),

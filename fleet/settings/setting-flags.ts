@@ -2,6 +2,7 @@
  * The flags that are settings of a fleet. They are derived from the definitions of `host`, `gateway` and `node`: a flag
  * of one of these commands is a setting unless it is excluded here, and goes to each process whose command defines it.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { Command, Option } from 'commander';
 import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
@@ -117,6 +118,15 @@ export interface SettingOptions {
   readonly settings?: SettingFlags;
 }
 
+/** Drops the earlier values of a repeated flag if its parser would. */
+function withOccurrence(flag: string, earlier: readonly string[], text: string): readonly string[] {
+  const { parseArg } = settingCatalog().get(flag)!.option;
+  if (!parseArg || earlier.length === 0) return [text];
+  const parse = (texts: readonly string[]): unknown =>
+    texts.reduce<unknown>((before, one) => parseArg(one, before), undefined);
+  return isDeepStrictEqual(parse([...earlier, text]), parse([text])) ? [text] : [...earlier, text];
+}
+
 /**
  * Adds all settings to a command, whose action receives them as `settings`. An excluded flag that the command does not
  * define itself is rejected with the reason.
@@ -124,7 +134,7 @@ export interface SettingOptions {
 export function withSettings(command: Command, isListed: (setting: Setting) => boolean = () => true): Command {
   const collect = (flag: string) => (value: string | undefined) => {
     const before: SettingFlags = command.getOptionValue('settings') ?? {};
-    const values = value === undefined ? [] : [...(before[flag] ?? []), value];
+    const values = value === undefined ? [] : withOccurrence(flag, before[flag] ?? [], value);
     command.setOptionValue('settings', { ...before, [flag]: values });
   };
   for (const setting of settingCatalog().values()) {

@@ -65,7 +65,8 @@ export async function takeDown(
   const container = readContainerRecord(dataDirectory);
   if (purge && container)
     progress.print("The node's Docker volume holds the cluster's persistent volumes, if it has any.");
-  if (dryRun) return 'Nothing was changed (--dry-run).';
+  if (dryRun)
+    return `This would ${purge ? 'delete' : 'stop'} the cluster in ${shown}. Nothing was changed (--dry-run).`;
   const mayHaveClaims = claims.length > 0 || (purge && container !== undefined);
   if (running && purge && !yes && !(await confirmPurge(running, dataDirectory))) return 'Nothing was changed.';
   if (!running && mayHaveClaims && !yes && isInteractive() && !(await confirm('Delete them too?', false)))

@@ -58,6 +58,8 @@ function adviceFor(word: string, next: string): string | undefined {
     return `to load an image, run ${commandText('image', 'import')}; a node that uses Docker already has that engine's images`;
   if (word === 'delete' && next === 'cluster') return `to delete a cluster, run ${commandText('down', '--purge')}`;
   if (word === 'get' && next === 'clusters') return `to list clusters, run ${commandText('status')}`;
+  if (word === 'config' && ['', 'get', 'list'].includes(next))
+    return `to show or change the cluster's settings, run ${commandText('settings')}; kubectl has its own \`config\``;
   const isConfig = word === 'kubeconfig' || (word === 'get' && next === 'kubeconfig');
   return isConfig ? 'the kubeconfig is admin.kubeconfig in the data directory (default: ./.troupe)' : undefined;
 }

@@ -2,6 +2,7 @@
 import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
+import type { InitOptions } from '../../../fleet/install/init.js';
 import { ENROLMENT_DAYS_MAX, isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { FLEET_FILE, HOSTS_PER_MACHINE_MAX } from '../../../schemas/fleet/machines.js';
 import { isPublicAddress } from '../../../schemas/fleet/public-endpoint.js';
@@ -44,7 +45,7 @@ export function addFleet(program: Command): void {
     .action(async (options) =>
       options.from === undefined
         ? printResult((await import('../../../fleet/install/init.js')).init(options))
-        : printResult((await import('../../../fleet/move-in/move-in.js')).migrateToFleet(options.from, options)),
+        : printResult(initFrom(options.from, options)),
     );
   withSettings(withSetupFlags(program.command('join').addOption(configOption())), ({ flag }) => isNodeSetting(flag))
     .description('Join this machine to a cluster')
@@ -355,4 +356,9 @@ export function addCerts(program: Command): void {
     .action(async (step, _, command) =>
       printResult((await import('../../../fleet/certificates/rotate-ca.js')).rotateCa(step, command.optsWithGlobals())),
     );
+}
+
+async function initFrom(from: string, options: InitOptions): Promise<string> {
+  const { settings, notices } = await (await import('./carried-settings.js')).carrySettings(from, options);
+  return (await import('../../../fleet/move-in/move-in.js')).migrateToFleet(from, { ...options, settings }, notices);
 }

@@ -5,7 +5,7 @@ import { excludedFlags } from '../../../fleet/settings/setting-flags.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { displayPath } from '../../../server/process/command-line.js';
 import { withRunningClusters } from '../../cluster/describe-clusters.js';
-import { requireLocal } from '../../cluster/require-cluster.js';
+import { requireLocal, warnOfOtherCluster } from '../../cluster/require-cluster.js';
 
 interface Options extends ChangeOptions {
   readonly data?: string;
@@ -18,7 +18,11 @@ function findDataDirectory(
   first: readonly Place[] = ['fleet', 'workingDirectory'],
 ): string | undefined {
   // In a fleet, --kubeconfig only provides credentials.
-  if (findCluster({ data: options.data, fleet: options.fleet }, first)?.fleet !== undefined) return undefined;
+  const found = findCluster({ data: options.data, fleet: options.fleet }, first);
+  if (found?.fleet !== undefined) {
+    warnOfOtherCluster(found);
+    return undefined;
+  }
   const { data } = requireLocal(findCluster(options, first));
   if (options.context !== undefined) throw new Error('--context applies only to a fleet: use --data DIR');
   if (data === undefined || knownClusterId(data) !== undefined) return data;

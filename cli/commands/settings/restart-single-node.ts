@@ -6,6 +6,7 @@ import { startProgram } from '../../../runtime/programs/start-program.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { takeDown } from '../../../server/lifecycle/down.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { readLastStart } from '../../../server/process/last-start.js';
 import { Progress } from '../../../server/process/progress.js';
 import { type RunFile, runningCluster } from '../../../server/process/run-file.js';
 import { configuredFlags, flagsInFile } from '../../config-file.js';
@@ -30,10 +31,11 @@ export const isContainerInit = ({ pid }: RunFile): boolean => pid === 1;
 
 export async function restartSingleNode(data: string): Promise<void> {
   const run = runningCluster(data);
-  if (!run)
-    throw new Error(
-      `the cluster in ${displayPath(data)} is not running: start it with \`${commandLine('up', ['--detach', ...dataFlag(data)])}\``,
-    );
+  if (!run) {
+    const config = toArguments(pickFlags(readLastStart(data)?.typed ?? {}, (flag) => flag === '--config'));
+    const start = commandLine('up', ['--detach', ...config, ...dataFlag(data)]);
+    throw new Error(`the cluster in ${displayPath(data)} is not running: start it with \`${start}\``);
+  }
   if (isContainerInit(run)) throw new Error('Troupe is the main process of its container: restart the container');
   const state = readSingleNodeState(data);
   const restarter = await openRestarter(data, run, state, new Progress());

@@ -2,12 +2,14 @@
 import { type Command, Option } from 'commander';
 import { excludedFlags, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
-import { examples } from '../../../server/process/command-line.js';
+import { commandLine, examples } from '../../../server/process/command-line.js';
 import { withKubeconfig } from '../../flags/cluster-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 import { isKept } from '../up/flag-lifetimes.js';
 
 const load = () => import('./main.js');
+
+const asFlags = ([name, ...values]: readonly string[]): string[] => ['set', `--${name}`, ...values];
 
 const withLocation = (command: Command): Command =>
   withFleetFlag(command).option(
@@ -44,7 +46,12 @@ export function addSettings(program: Command): void {
         'set --machine m2 --node-labels disk=ssd',
       ]),
     )
-    .action(async (options) => (await load()).set(options));
+    .allowExcessArguments()
+    .action(async (options, { args }) => {
+      if (args.length > 0)
+        throw new Error(`write each setting as a flag, as in \`${commandLine('settings', asFlags(args))}\``);
+      return (await load()).set(options);
+    });
   withChangeFlags(settings.command('unset'))
     .description('Reset settings to their defaults')
     .argument('<names...>', 'Flag names without the leading dashes, e.g. load-balancer-pool')

@@ -11,6 +11,7 @@ import { stdout } from '../../../server/process/terminal.js';
 import { withLockedApi } from './locked-session.js';
 
 interface RemoveFlags extends ClusterOptions {
+  readonly file?: readonly string[];
   readonly volumes: boolean;
   readonly dryRun: boolean;
   readonly timeout: number;
@@ -21,6 +22,11 @@ export async function remove(words: readonly string[], flags: RemoveFlags): Prom
   if (services.length > 0)
     throw new Error(
       `rm removes a whole stack: use \`${followUpLine('stack', ['stop', '-p', stack, ...services])}\` for the service, or pass only -p ${services[0]} for a stack of that name`,
+    );
+  // With Compose, the file limits which volumes are deleted.
+  if (flags.volumes && flags.file)
+    throw new Error(
+      `--volumes deletes all volumes of stack ${stack}, not only those of the file: omit --file, and pass -p ${stack}; nothing was changed`,
     );
   if (local) checkOrigin(await withApi(stack, flags, (api) => listWorkloads(api, stack)), local);
   await removeNamed(stack, flags);

@@ -6,6 +6,7 @@ import type { ContainerSummary } from '../../../compose/deploy/stack-status.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
 import { aProject } from '../../harness/cluster/stack-project.js';
+import { runTroupe } from '../../harness/cluster/troupe-process.js';
 import { until } from '../../harness/deadlines.js';
 
 const on = await onCluster({ nodes: 1 });
@@ -107,4 +108,23 @@ on('a stack whose script has run once is ready, also after a restart', async (t,
     ({ spec }) => spec.replicas === 0,
   );
   t.regex((await elsewhere.ok('ls')).stdout, /^seeded +seeded +ready/m);
+});
+
+on('--file selects the stack of any command, but never limits --volumes', async (t, { troupe }) => {
+  const { stack, directory } = aProject(troupe, 'unnamed', { services: { web: app } });
+  writeFileSync(path.join(directory, 'other.yaml'), stringify({ name: 'other', services: { api: app } }));
+  await stack.ok('up -f other.yaml');
+  t.regex((await stack.ok('ps -f other.yaml')).stdout, /api/);
+  t.regex(await stack.fails('down -v -f other.yaml'), /all volumes of stack other, not only those of the file/);
+  const { stdout, stderr } = await stack.ok('down -f other.yaml');
+  t.regex(stdout, /^Deleted services: api$/m);
+  t.notRegex(stderr, /deprecated/);
+});
+
+on('a deployment names the pause that keeps its pods from starting', async (t, { troupe }) => {
+  const { stack, directory } = aProject(troupe, 'paused', { services: { web: app } });
+  await stack.ok('up');
+  await runTroupe(['k', '--kubeconfig', troupe.kubeconfig, 'rollout', 'pause', '-n', 'paused', 'deployment/web']);
+  writeFileSync(path.join(directory, 'compose.yaml'), stringify({ services: { web: { ...app, image: 'app:2' } } }));
+  t.regex(await stack.fails('up'), /is paused: `kubectl rollout resume`/);
 });

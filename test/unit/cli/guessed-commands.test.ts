@@ -3,6 +3,7 @@ import { adviceForGuess } from '../../../cli/guessed-commands.js';
 
 test('a habit from another tool leads to the command that does it', (t) => {
   t.regex(adviceForGuess('compose', '-f')!, /stack up -f compose\.yaml$/);
+  t.regex(adviceForGuess('up', '-f')!, /stack up -f compose\.yaml$/);
   t.regex(adviceForGuess('compose', 'config')!, /stack convert$/);
   t.regex(adviceForGuess('stack', 'pull')!, /--pull always$/);
   t.regex(adviceForGuess('node', 'ls')!, /machines --help$/);

@@ -22,7 +22,7 @@ export const movingIn: Scenario = async (lab, progress) => {
   const data = ['--data', `/${old}`];
   const asAdmin = (...words: string[]) => mustRunOn(m1, 'k', '--kubeconfig', `/${old}/admin.kubeconfig`, ...words);
   const robot = async () => JSON.parse(await asAdmin('get', 'secret', 'robot', '-o', 'json'));
-  await mustRunOn(m1, 'up', '--detach', '--api', '127.0.0.1:7443', ...data, ...simulated);
+  await mustRunOn(m1, 'up', '--detach', '--api', '127.0.0.1:7443', '--log-retention=2d', ...data, ...simulated);
   writeFileSync(m1.fileIn('var/lib/robot.yaml'), [account, secret].map((one) => JSON.stringify(one)).join('\n---\n'));
   await asAdmin('create', '-f', '/var/lib/robot.yaml');
   let before = await robot();
@@ -41,6 +41,7 @@ export const movingIn: Scenario = async (lab, progress) => {
   await mustRunOn(m2, 'join', parseJoinToken(printed), ...simulated);
   await sees(m1, ['m1 control', 'm2 pods']);
 
+  assert.equal(await mustRunOn(m1, 'settings', 'get', 'log-retention'), '2d\n');
   const after = await robot();
   assert.deepEqual([after.metadata.uid, after.data], [before.metadata.uid, before.data]);
   assert.ok(BigInt(after.metadata.resourceVersion) > BigInt(before.metadata.resourceVersion));

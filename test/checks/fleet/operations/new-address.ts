@@ -49,7 +49,7 @@ export const newAddress: Scenario = async (lab, progress) => {
   const address = renumber(lab, m1, 11);
   await progress.step('backup without the address', () => mustRunOn(m1, 'backup', '/var/lib/cluster.backup'));
   const cause = /no longer has its IP address 10.250.1.1: .*change-address 10.250.1.11/;
-  assert.match((await runOn(m1, 'machines')).stderr, cause);
+  for (const command of ['machines', 'problems']) assert.match((await runOn(m1, command)).stderr, cause);
   await eventually(() => assert.match(logOf(m1), cause));
   assert.match((await runOn(m1, 'change-address', '10.250.1.12')).stderr, /is not an address of this machine/);
   assert.match((await runOn(m1, 'change-address', '--api-address', m2.plan.address)).stderr, /is not on the subnet/);

@@ -72,3 +72,12 @@ test("labels and taints have the kubelet's syntax", (t) => {
   for (const list of ['a=1', 'a:Never', ':NoSchedule', 'a=1:NoSchedule,a=2:NoSchedule'])
     t.throws(() => addTaints(list));
 });
+
+test('a repeated setting keeps its last value, unless its values add up', (t) => {
+  const words = ['--log-retention=5d', '--log-retention=6d', '--tls-san=a', '--tls-san=b'];
+  t.deepEqual(optionsOf('init', ...words, '--node-labels=a=1', '--node-labels=b=2')['settings'], {
+    '--log-retention': ['6d'],
+    '--apiserver-cert-extra-sans': ['a', 'b'],
+    '--node-labels': ['a=1', 'b=2'],
+  });
+});

@@ -1,0 +1,57 @@
+/** Decides which settings of a cluster of `troupe up` the fleet of `init --from` keeps. */
+import type { InitOptions } from '../../../fleet/install/init.js';
+import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
+import { checkSettings } from '../../../fleet/settings/check-settings.js';
+import { embedFiles } from '../../../fleet/settings/setting-files.js';
+import type { SettingFlags } from '../../../schemas/fleet/settings.js';
+import { findSettingsPluginProblem } from '../../../server/flags/network-plugin-flags.js';
+import { readLastStart } from '../../../server/process/last-start.js';
+import { hasLifetime } from '../up/flag-lifetimes.js';
+import { describeFlags, pickFlags } from '../up/flag-values.js';
+import { NO_START, toStartRecord, withoutContradicted } from '../up/kept-settings.js';
+import { readMachineSettings } from '../up/machine-settings.js';
+
+/** The migration itself deals with these, or they describe only a single process. */
+const NOT_MENTIONED = ['--api', '--authorization-mode', '--dashboard-port', '--node-shapes', '--nodes', '--runtime'];
+
+export interface CarriedSettings {
+  /** Including those of the command line, which take precedence. */
+  readonly settings: SettingFlags;
+  /** Sentences that name what is kept, and what is not. */
+  readonly notices: readonly string[];
+}
+
+export async function carrySettings(from: string, options: InitOptions): Promise<CarriedSettings> {
+  const given = options.settings ?? {};
+  const last = readLastStart(from);
+  const { flags, settings, pending } = last ? toStartRecord(last) : NO_START;
+  const isOpen = (flag: string): boolean => !(flag in given) && !NOT_MENTIONED.includes(flag);
+  const kept = withoutContradicted(pickFlags({ ...settings, ...readMachineSettings(from), ...pending }, isOpen), given);
+  const carried = await findValid(kept, given, options.runtime);
+  const revoked = pickFlags(flags, (flag) => hasLifetime(flag, 'revocable') && isOpen(flag));
+  const dropped = { ...pickFlags(kept, (flag) => !(flag in carried)), ...revoked };
+  const notices = [
+    ['Kept settings', describeFlags(carried)],
+    ['Warning: the fleet does not take over these settings', describeFlags(dropped)],
+  ].flatMap(([title, text]) => (text ? `${title}: ${text}` : []));
+  return { settings: { ...carried, ...given }, notices };
+}
+
+/** A fleet lacks some flags, and restricts the values of others. Some are valid only together. */
+async function findValid(kept: SettingFlags, given: SettingFlags, runtime: string): Promise<SettingFlags> {
+  const known = pickFlags(kept, (flag) => settingCatalog().has(flag));
+  if (await areValid({ ...known, ...given }, runtime)) return known;
+  let valid: SettingFlags = {};
+  for (const [flag, values] of Object.entries(known))
+    if (await areValid({ ...valid, [flag]: values, ...given }, runtime)) valid = { ...valid, [flag]: values };
+  return valid;
+}
+
+async function areValid(flags: SettingFlags, runtime: string): Promise<boolean> {
+  try {
+    await checkSettings(embedFiles(flags));
+    return findSettingsPluginProblem(flags, runtime) === undefined;
+  } catch {
+    return false;
+  }
+}
