@@ -1,6 +1,6 @@
 /** What a cluster of `troupe up` keeps across a start, `troupe restart` and `troupe settings`. */
 import { once } from 'node:events';
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
@@ -153,12 +153,13 @@ test.serial('restart repeats the file and the access flags, and settings changes
 test.serial('a restart or a change that could not work leaves the cluster running', async (t) => {
   const place = new Place(t);
   const samples = embeddedSamples(await samplePlaces(t, place));
-  const policy = samples['--audit-policy']!;
+  const policy = path.join(place.data, 'policy.yaml');
+  copyFileSync(samples['--audit-policy']!, policy);
   const log = `--audit-log-path=${samples['--audit-log-path']}`;
   await place.run('up', '--detach', '--runtime=simulated', '--api=127.0.0.1:0', `--audit-policy=${policy}`, log);
   const { pid } = runningCluster(place.data)!;
   await t.throwsAsync(place.run('settings', 'set', '--edge-address=192.0.2.99'), { message: /not an address of this/ });
-  renameSync(policy, `${policy}.moved`);
+  rmSync(policy);
   await t.throwsAsync(place.run('restart'), { message: /the cluster keeps running, .*--audit-policy/ });
   t.is(runningCluster(place.data)?.pid, pid);
 });
