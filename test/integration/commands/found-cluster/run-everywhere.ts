@@ -18,6 +18,8 @@ interface Observed extends Result {
 
 const NO_CLUSTER = /no cluster found|kubeconfig \S+ not found/;
 const REFUSAL = /found (the cluster|this machine's)|nothing was changed/;
+/** It names both the cluster that a command chose, and the one that other commands find. */
+const CHOICE = /^Warning: this acts on (.*), although .*$/m;
 
 assert.equal(process.pid, 1, 'it stops and deletes the clusters that it finds');
 assert.deepEqual(readdirSync('/etc'), ['passwd']);
@@ -77,7 +79,10 @@ function matches(observed: Observed, expected: Outcome, decision: Decision, { cl
   }
 }
 
-function showsWorkOn(cluster: ClusterName, output: string, { shows }: Decision): boolean {
+function showsWorkOn(cluster: ClusterName, printed: string, { shows }: Decision): boolean {
+  const [warning = '', chosen] = CHOICE.exec(printed) ?? [];
+  if (chosen !== undefined && machine.namesIn(chosen).join() !== cluster) return false;
+  const output = printed.replace(warning, '');
   if (shows === undefined || NO_CLUSTER.test(output) || REFUSAL.test(output)) return false;
   return shows === 'name' ? machine.namesIn(output).join() === cluster : shows[cluster]?.test(output) === true;
 }
