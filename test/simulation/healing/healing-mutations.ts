@@ -43,7 +43,6 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'STANDBY as NO_SPARE_ANNOTATION,',
   ],
   ['a node without its ingress proxy keeps the address', ADDRESS, 'fitness > this.#fitness', 'false'],
-  ['the status counts on a dead agent', `${CONTROLLER}site-survival.js`, 'lost.missed.includes(name)', 'false'],
   ['the status ignores ingress proxies', `${CONTROLLER}site-survival.js`, 'lost.servesIngresses', 'false'],
   ['the status ignores a mute agent', NEIGHBOR, "'alive' && this.unreportedMs >= MUTE_AFTER_MS", "''"],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
@@ -103,6 +102,13 @@ export const testedHealingMutations = [
     test: 'unit/node-agent/offline/corrected-slices',
     find: 'hasReturned === true &&',
     replace: 'false &&',
+  },
+  {
+    name: 'healing: the status counts on a dead agent',
+    module: `${CONTROLLER}site-survival.js`,
+    test: 'unit/actors/controllers/nodes/healing/site-survival',
+    find: 'lost.missed.includes(name)',
+    replace: 'false',
   },
   ...verdictRules.map(([name, module, find, replace]) => ({
     ...VERDICT,
