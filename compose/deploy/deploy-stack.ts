@@ -55,6 +55,8 @@ export interface DeployPorts {
   readonly resolveDoubts: (doubts: readonly Doubt[]) => Promise<void>;
   readonly lock: Pick<StackLock, 'acquire'>;
   readonly rollbackLine: UpdateRun['rollbackLine'];
+  /** Returns the ports, such as `80/TCP`, on which this machine's processes listen at all addresses. */
+  readonly listWildcardPorts: () => Promise<ReadonlySet<string>>;
   /** Gets the final plan before any service is changed, also in a dry run. */
   readonly prepareVolumes?: (plan: Plan) => Promise<void>;
 }
@@ -117,7 +119,7 @@ export async function deployStack(
     },
     ports,
   );
-  const takenPorts = isDistributed(survey.namespace) ? [] : await findTakenPorts(api, stack, plan, survey);
+  const takenPorts = isDistributed(survey.namespace) ? [] : await findTakenPorts(api, { stack, plan, survey }, ports);
   if (options.dryRun) for (const text of takenPorts) reporter.warn(text);
   else if (takenPorts.length > 0)
     throw new StackError('a port is taken; nothing was changed: free it, or publish another', takenPorts);

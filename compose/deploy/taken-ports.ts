@@ -5,11 +5,11 @@
  */
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { listeningPorts } from '../../node-agent/network/services/listening-ports.js';
 import { announcerOf } from '../../schemas/addresses/balancer-pool.js';
 import type { KubeObject, Service } from '../../schemas/meta/object.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import type { Manifest, PublishedPort } from '../convert/conversion.js';
+import type { DeployPorts } from './deploy-stack.js';
 import { listOtherStacks } from './other-projects.js';
 import type { Plan } from './plan.js';
 import { ignoring, type StackApi } from './stack-api.js';
@@ -26,6 +26,14 @@ const RELEASE_MS = 1_000;
 /** The ingress proxy may listen there on localhost. */
 const PROXY_PORTS: readonly number[] = [80, 443];
 
+type Machine = Pick<DeployPorts, 'listWildcardPorts'>;
+
+interface Deployment {
+  readonly stack: string;
+  readonly plan: Plan;
+  readonly survey: Survey;
+}
+
 interface WantedPort extends PublishedPort {
   readonly service: string;
   readonly published: number;
@@ -40,7 +48,11 @@ interface Holder {
 }
 
 /** Returns a sentence for each conflict. Ports that the stack already publishes cause no request. */
-export async function findTakenPorts(api: StackApi, stack: string, plan: Plan, survey: Survey): Promise<string[]> {
+export async function findTakenPorts(
+  api: StackApi,
+  { stack, plan, survey }: Deployment,
+  machine: Machine,
+): Promise<string[]> {
   const own = survey.objects.filter((object) => belongsTo(stack, object));
   const published = new Set(own.flatMap(entrancesOf));
   const added = wantedPortsOf(plan).filter(({ name }) => !published.has(name));
@@ -53,7 +65,7 @@ export async function findTakenPorts(api: StackApi, stack: string, plan: Plan, s
     const holder = holders.find(({ ports }) => ports.includes(port.name));
     if (holder) return holder.via === port.via || isLoopback(port) ? undefined : holder.description;
     const mayBeProxy = PROXY_PORTS.includes(port.published) && (port.via === 'LoadBalancer' || own.some(isIngress));
-    return isLocal && !mayBeProxy && (await isServedLocally(port)) ? 'another cluster or program' : undefined;
+    return isLocal && !mayBeProxy && (await isServedLocally(port, machine)) ? 'another cluster or program' : undefined;
   };
   const conflicts: string[] = [];
   for (const port of added.filter(({ via }) => via === 'hostPort' || !hasPool)) {
@@ -101,9 +113,9 @@ const toHostHolder = (workload: KubeObject): Holder => ({
 });
 
 /** Leaves out a process that listens on all addresses, which the node reports and waits for. */
-async function isServedLocally({ protocol, published, hostIP, name }: WantedPort): Promise<boolean> {
+async function isServedLocally({ protocol, published, hostIP, name }: WantedPort, machine: Machine): Promise<boolean> {
   if (protocol !== 'TCP' || (hostIP !== undefined && hostIP !== '127.0.0.1')) return false;
-  if (!(await acceptsConnection(published)) || (await listeningPorts([])).has(name)) return false;
+  if (!(await acceptsConnection(published)) || (await machine.listWildcardPorts()).has(name)) return false;
   await pause(RELEASE_MS);
   return acceptsConnection(published);
 }

@@ -4,6 +4,7 @@ import { type Deployed, type DeployOptions, deployStack } from '../../../compose
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
+import { listeningPorts } from '../../../node-agent/network/services/listening-ports.js';
 import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
 import { printDomains } from './print-domains.js';
@@ -110,6 +111,7 @@ export async function deployProject(
       ...ports,
       lock,
       rollbackLine,
+      listWildcardPorts: () => listeningPorts([]),
       prepareVolumes: (plan) => prepareVolumes(api, loaded.project, plan, options, ports),
     });
     await report?.(deployed, api);
