@@ -82,6 +82,13 @@ export const testedNeighborMutations: readonly TestedMutation[] = [
     replace: 'false',
   },
   {
+    name: 'neighbors: routes stay missing after a link flap',
+    test: 'unit/node-agent/network/machines/machine-paths',
+    module: 'node-agent/network/machines/machine-paths.js',
+    find: 'REPAIR_ATTEMPTS_MAX = 30',
+    replace: 'REPAIR_ATTEMPTS_MAX = 1',
+  },
+  {
     name: 'neighbors: a node vouches for a neighbor whose pod has failed',
     test: 'unit/node-agent/healing/unattended-nodes',
     module: UNATTENDED,
