@@ -74,6 +74,9 @@ export const apiAdminSubject = 'ask.admin.hosts';
 export const apiChaosSubject = 'ask.chaos.hosts';
 export const apiChaosHostSubject = (host: string): string => `ask.chaos.host.${nodeToken(host)}`;
 
+/** Gateway → the supervisor of a distributed cluster on one machine; see `SupervisorProtocol`. */
+export const apiChaosSupervisorSubject = 'ask.chaos.supervisor';
+
 /** Gateway → any one host, which forwards a fault to an agent, or as an event to the gateways. */
 export const apiChaosRelaySubject = 'ask.chaos.relay';
 export const chaosGatewaysSubject = 'admin.gateways';
