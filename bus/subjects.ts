@@ -58,6 +58,9 @@ export const hostsSubject = 'hosts';
 export const adminSubject = 'admin.hosts';
 export const adminHostSubject = (host: string): string => `admin.host.${nodeToken(host)}`;
 
+/** Operator → the supervisor of a distributed cluster on one machine: adds or removes a host or a node. */
+export const adminSupervisorSubject = 'admin.supervisor';
+
 /** Operator → all processes: fault injection. Available only if the cluster record allows it. */
 export const chaosSubject = 'chaos';
 export const chaosProcessSubject = (process: string): string => `chaos.${nodeToken(process)}`;

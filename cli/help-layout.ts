@@ -33,7 +33,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'reset',
   ],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
-  'Testing commands:': ['test-cluster', 'chaos', 'actors'],
+  'Testing commands:': ['test-cluster', 'chaos', 'actors', 'cluster'],
   'Edge site and multi-cluster commands:': ['sites', 'enrolment', 'federation'],
   'Security commands:': ['user', 'access', 'certs'],
   'Other commands:': ['completion', 'version'],

@@ -9,6 +9,7 @@ import { addAddon } from './commands/addon/addon-command.js';
 import { addBackup } from './commands/backup/backup-command.js';
 import { addRestore } from './commands/restore/restore-command.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
+import { addCluster } from './commands/cluster/cluster-command.js';
 import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
@@ -43,6 +44,7 @@ export function addOtherCommands(program: Command, word: string): void {
   }
   addDown(program);
   addStatus(program);
+  addCluster(program);
   addTestCluster(program);
   addDoctor(program);
   addSupportBundle(program);
@@ -126,7 +128,7 @@ function addPermissions(program: Command): void {
 function addDown(program: Command): void {
   program
     .command('down')
-    .description('Stop a single-node cluster and remove its containers and network')
+    .description('Stop a cluster of `troupe up` and remove its containers and network')
     .option('--data-dir, --data <dir>', 'Data directory of the cluster', parseDirectory, './.troupe')
     .option('--purge', "Also delete the cluster's data", false)
     .addOption(

@@ -25,6 +25,7 @@ const USUAL_COMMANDS: readonly string[] = [
   'test-cluster',
   'chaos',
   'actors',
+  'cluster',
 ];
 
 const OTHER_COMMANDS = `${commandText('', HELP_ALL)} adds the commands for volumes, images, add-ons, monitoring,
@@ -37,7 +38,7 @@ const OF_COMPOSE_FILES = 'file project-name env-file profile namespace';
 
 /** The flags of each command that has more than a dozen. Those that select the cluster are always shown. */
 const USUAL_FLAGS: Readonly<Record<string, string>> = {
-  up: 'config data api runtime nodes demo detach kubeconfig-merge yes edge-address edge-ports load-balancer-pool',
+  up: 'config data api runtime hosts nodes demo detach kubeconfig-merge yes edge-address edge-ports',
   init: 'config cluster name address data runtime from dry-run kubeconfig-merge node-external-ip api-address',
   join: 'config name address data runtime dry-run node-labels node-taints node-external-ip',
   'settings set':

@@ -43,6 +43,8 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--node-container': 'the nodes of a fleet run on their machines, as root',
   '--nodes': oneNode,
   '--node-shapes': oneNode,
+  '--exact-name': oneNode,
+  '--hosts': 'each control-plane node of a fleet chooses its number of hosts by its cores',
   '--bus': ownServers,
   '--bus-password-file': ownServers,
   '--bus-nkey-file': ownServers,

@@ -72,6 +72,7 @@ export class ProcessLauncher implements Launcher {
       if (isReadyNotification(line)) this.onReady(spec.name);
     });
     return {
+      pid: child.pid,
       exited: waitForExit(child),
       kill: (signal) => void child.kill(signal),
       reload: (changed) => reload(child, changed),

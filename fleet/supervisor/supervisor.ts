@@ -29,6 +29,8 @@ export interface ProcessSpec {
 }
 
 export interface RunningProcess {
+  /** Absent unless it is a child of this process. */
+  readonly pid?: number | undefined;
   /** Resolves with the exit code or signal. */
   readonly exited: Promise<string>;
   kill(signal: NodeJS.Signals): void;

@@ -39,6 +39,7 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlag
   /** Comma-separated. */
   readonly apiserverCertExtraSans?: string;
   readonly goawayChance?: number;
+  readonly dashboardPort?: number;
 }
 
 const defaultApi = { host: '127.0.0.1', port: 6443 };
@@ -48,13 +49,24 @@ export function runGateway(options: GatewayOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('gateway', options.data, async (context) => {
     const served = await startGateway(options, context);
+    const dashboardPort = await serveDashboard(served, options, context);
     context.progress.print(
       `Gateway ${processName(options)} of cluster ${options.cluster} is ready after ${sinceStart()}.`,
     );
     context.progress.print(`  API         ${served.url}\n  kubeconfig  ${served.kubeconfigPath}`);
+    if (dashboardPort !== undefined) context.progress.print(`  Dashboard   http://127.0.0.1:${dashboardPort}`);
     if (served.notice !== undefined) context.progress.print(`\n${served.notice}`);
     notifyReady();
   });
+}
+
+async function serveDashboard(
+  { server }: ServedApi,
+  { dashboardPort }: GatewayOptions,
+  context: ProcessContext,
+): Promise<number | undefined> {
+  if (dashboardPort === undefined) return undefined;
+  return features.find(({ servePage }) => servePage)?.servePage?.(server, [dashboardPort], context);
 }
 
 /** Resolves once the API is served, which requires a running host. */

@@ -10,7 +10,7 @@ import { resolveMachineOptions, type MachineChoice } from '../node/resolve-machi
 import { knownClusterId } from '../node/cluster-id.js';
 import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js';
 import { isRuntimeChanged, persistMachine } from '../node/persisted-machine.js';
-import { nodeNamesOf, startMachine } from '../node/machine.js';
+import { type Machine, type MachineDependencies, nodeNamesOf, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
 import { ChaosServer } from '../process/chaos-server.js';
 import { ensureAgentId } from './agent-id.js';
@@ -38,9 +38,17 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
   readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
   readonly network?: NetworkSwitch;
   readonly kubeletPort?: number;
+  readonly exactName?: boolean;
 }
 
-export function runNode(options: NodeOptions): Promise<void> {
+/** What an agent in a node's container gets from its surroundings. */
+export interface NodeSurroundings {
+  readonly dependencies: Pick<MachineDependencies, 'logger' | 'ingressProxy' | 'inContainer'>;
+  onStarted(machine: Machine): void;
+}
+
+/** Resolves once the node is registered. */
+export function runNode(options: NodeOptions, surroundings?: NodeSurroundings): Promise<void> {
   checkFeatureFlags(options, features);
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('node', options.data, async (context) => {
@@ -49,7 +57,8 @@ export function runNode(options: NodeOptions): Promise<void> {
     if (isRevoked()) throw new Error(`node ${name} was removed from its cluster, so its agent does not start`);
     // A restore may have lost this node's credentials, which is no reason to give up its pods.
     const hasRun = existsSync(path.join(context.dataDirectory, 'agent.json'));
-    const machineOptions = await resolveMachineOptions(options, context.dataDirectory, context.progress);
+    const resolved = await resolveMachineOptions(options, context.dataDirectory, context.progress);
+    const machineOptions = { ...resolved, ...(options.exactName && { hasExactName: true }) };
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
     if (options.kubeletPort && machineOptions.runtime === 'simulated')
       context.logger.warn({ node: name }, 'the kubelet port stays closed, because this node is simulated');
@@ -85,6 +94,7 @@ export function runNode(options: NodeOptions): Promise<void> {
     onRefusal(undefined);
     const machine = await startMachine(machineOptions, {
       ...context,
+      ...surroundings?.dependencies,
       bus: lazyBus,
       name,
       clusterId,
@@ -106,6 +116,7 @@ export function runNode(options: NodeOptions): Promise<void> {
       },
     });
     context.cleanups.push(() => machine.stop());
+    surroundings?.onStarted(machine);
     (await connecting)?.openAgent(machine.nodeNames);
     await machine.registered;
     if (link) void warnIfServiceRangeChanged(link, serviceRange, context);

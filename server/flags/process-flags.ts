@@ -7,10 +7,11 @@ import { exampleDisplayPath } from '../process/installation.js';
 import { evictionDefaults } from './eviction-defaults.js';
 import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
 import { withBalancerPool } from './balancer-pool-flag.js';
-import { withLocalDashboardFlags } from './dashboard-flags.js';
+import { parsePort, withLocalDashboardFlags } from './dashboard-flags.js';
 import { withIngressProxyFlags } from './ingress-proxy-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withHelmFlag } from './helm-flag.js';
+import { hostsOption } from './hosts-flag.js';
 import { withImagePulls } from './image-pulls-flag.js';
 import { withLogArchiveFlags } from './log-archive-flags.js';
 import { withNetworkPluginFlags } from './network-plugin-flags.js';
@@ -63,7 +64,7 @@ export const configOption = (): Option =>
 export function defineUp(program: Command): Command {
   const up = program
     .command('up', { isDefault: true })
-    .description('Start a single-node cluster, or attach to the one running in the data directory')
+    .description('Start a cluster on this machine, or attach to the one running in the data directory')
     .addOption(configOption())
     .option(
       '--data-dir, --data <dir>',
@@ -78,7 +79,12 @@ export function defineUp(program: Command): Command {
     )
     .addOption(runtimeOption('docker if available'))
     .addOption(new Option('--node-container <switch>', nodeContainerHelp).choices(['on', 'off']))
-    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+    .addOption(hostsOption())
+    .option(
+      '--nodes <count>',
+      'Number of nodes, which are simulated unless you pass --hosts (default: 1, or the total in --node-shapes)',
+      wholeNumber,
+    )
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
     .option('--no-seccomp-default', seccompHelp)
@@ -120,6 +126,7 @@ export function defineUp(program: Command): Command {
       examples('up', [
         '',
         '--demo',
+        '--hosts 3 --nodes 3',
         '--runtime simulated --nodes 100',
         `--nodes 1000 --node-shapes ${exampleDisplayPath('node-shapes.yaml')}`,
         '--data /var/lib/troupe --edge-address 0.0.0.0',
@@ -230,6 +237,7 @@ export function defineGateway(program: Command): Command {
       parseGoawayChance,
     )
     .addOption(authorizationOption('; must match on all gateways'))
+    .option('--dashboard-port <port>', 'Serve the dashboard on this port of 127.0.0.1 (default: none)', parsePort)
     .addHelpText(
       'after',
       examples('gateway', ['--bus nats://nats:4222 --store redis://redis:6379 --api 0.0.0.0:6443']),
@@ -238,50 +246,54 @@ export function defineGateway(program: Command): Command {
 
 /** Defines `node` without an action. */
 export function defineNode(program: Command): Command {
-  return withLogArchiveFlags(
-    withNodeRegistration(
-      withNetworkPluginFlags(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
-    ),
-  )
-    .description("Run the node agent, which runs this machine's pods")
-    .option(
-      '--data-dir, --data <dir>',
-      'Data directory for pods, volumes and the log',
-      parseDirectory,
-      './.troupe/node',
+  return (
+    withLogArchiveFlags(
+      withNodeRegistration(
+        withNetworkPluginFlags(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
+      ),
     )
-    .option(
-      '--control-plane-endpoints <list>',
-      "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
-      (list: string, before?: readonly object[]) => [...(before ?? []), ...list.split(',').map(parseHostAndPort)],
-    )
-    .option(
-      '--kubelet-port <port>',
-      'Serve the kubelet API to authorized clients on this port, usually 10250; nodes that only dial out stay closed (default: 0, closed)',
-      parseKubeletPort,
-    )
-    .addOption(runtimeOption('docker if available'))
-    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
-    .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
-    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
-    .option('--no-seccomp-default', seccompHelp)
-    .option('--system-reserved <list>', reservedHelp, addToList)
-    .option('--image-credential-provider-config <file>', providersHelp)
-    .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
-    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node), addToList)
-    .option('--shutdown-grace-period <duration>', shutdownHelp)
-    .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
-    .option('--dns-upstream <list>', dnsUpstreamHelp, addToList)
-    .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
-    .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
-    .option('--yes', 'Install missing packages without asking', false)
-    .addHelpText(
-      'after',
-      examples('node-agent', [
-        '--bus nats://10.0.0.1:4222',
-        '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
-      ]),
-    );
+      .description("Run the node agent, which runs this machine's pods")
+      .option(
+        '--data-dir, --data <dir>',
+        'Data directory for pods, volumes and the log',
+        parseDirectory,
+        './.troupe/node',
+      )
+      .option(
+        '--control-plane-endpoints <list>',
+        "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
+        (list: string, before?: readonly object[]) => [...(before ?? []), ...list.split(',').map(parseHostAndPort)],
+      )
+      .option(
+        '--kubelet-port <port>',
+        'Serve the kubelet API to authorized clients on this port, usually 10250; nodes that only dial out stay closed (default: 0, closed)',
+        parseKubeletPort,
+      )
+      .addOption(runtimeOption('docker if available'))
+      .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+      .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
+      .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
+      .option('--no-seccomp-default', seccompHelp)
+      .option('--system-reserved <list>', reservedHelp, addToList)
+      .option('--image-credential-provider-config <file>', providersHelp)
+      .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
+      .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node), addToList)
+      .option('--shutdown-grace-period <duration>', shutdownHelp)
+      .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
+      .option('--dns-upstream <list>', dnsUpstreamHelp, addToList)
+      .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
+      .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
+      .option('--yes', 'Install missing packages without asking', false)
+      // For the simulated nodes of `troupe up --hosts`.
+      .addOption(new Option('--exact-name').hideHelp())
+      .addHelpText(
+        'after',
+        examples('node-agent', [
+          '--bus nats://10.0.0.1:4222',
+          '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
+        ]),
+      )
+  );
 }
 
 function parseListenAddress(text: string): string {

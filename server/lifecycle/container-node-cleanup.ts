@@ -1,12 +1,16 @@
-/** `troupe down` for a cluster whose node runs in a container. The counterpart of NodeCleanup. */
+/** `troupe down` for a cluster whose nodes run in containers. The counterpart of NodeCleanup. */
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { nodesInDocker, removeClusterFromDocker } from '../../node-agent/containers/docker-cleanup.js';
+import { Engine } from '../../node-agent/containers/docker/engine.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { SystemClock } from '../../runtime/process/clock.js';
+import { type Layout, type LayoutNode, nodeIdOf, readLayout } from '../distributed/layout.js';
 import { knownClusterId } from '../node/cluster-id.js';
+import { nodeContainerName } from '../node/container/container-record.js';
 import { NodeContainers } from '../node/container/node-containers.js';
-import { NODE_IMAGE } from '../node/container/node-image.js';
+import { NODE_IMAGE, SERVERS_IMAGE } from '../node/container/node-image.js';
 import { runNodeProcess } from '../node/container/node-process.js';
+import { removeServerContainers } from '../node/container/server-container.js';
 import { findEngineProblem } from '../node/runtimes/docker-engine.js';
 import { displayPath } from '../process/command-line.js';
 import type { Progress } from '../process/progress.js';
@@ -37,23 +41,50 @@ export class ContainerNodeCleanup {
         `${reason}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
       );
     if (reason !== undefined) return progress.print(`Skipped removing containers: ${reason}.`);
-    const clock = new SystemClock();
-    const containers = new NodeContainers(docker, clusterId, clock);
-    if ((await containers.exist()) || (await nodesInDocker(docker, clusterId, clock)).length > 0) {
-      const isUsable = await containers.ensure(progress).then(
-        () => true,
-        (error: Error) => progress.print(`Removing pods without terminating them gracefully: ${error.message}`),
+    const layout = readLayout(dataDirectory);
+    if (layout) await this.#removeDistributed(clusterId, layout, purges);
+    else
+      await progress.step("Removing the node's container", () =>
+        removeContainerNode(docker, clusterId, purges, progress),
       );
-      if (isUsable) await runNodeProcess(containers, purges ? 'kill-pods' : 'stop-pods', progress);
-    }
-    await removeClusterFromDocker({ docker, clusterId, clock, asRoot: async () => {} });
-    await progress.step("Removing the node's container", () => containers.remove(purges));
-    progress.print(
-      purges
-        ? `Kept the image ${NODE_IMAGE} for other clusters; \`docker rmi ${NODE_IMAGE}\` deletes it.`
-        : `Persistent volumes and logs are kept in the Docker volume ${containers.name}.`,
-    );
+    const images = layout?.servers === 'engine' ? [SERVERS_IMAGE, NODE_IMAGE] : [NODE_IMAGE];
+    if (purges)
+      progress.print(
+        `Kept ${images.join(' and ')} for other clusters; \`docker rmi ${images.join(' ')}\` deletes ${images.length > 1 ? 'them' : 'it'}.`,
+      );
+    else if (layout) progress.print(`Persistent data is kept in the Docker volumes troupe-*-${clusterId}*.`);
+    else progress.print(`Persistent volumes and logs are kept in the Docker volume ${nodeContainerName(clusterId)}.`);
+  }
+
+  async #removeDistributed(clusterId: string, { nodes }: Layout, purges: boolean): Promise<void> {
+    const { docker, progress } = this;
+    const removeNode = ({ name }: LayoutNode): Promise<void> =>
+      removeContainerNode(docker, nodeIdOf(clusterId, name), purges, {
+        print: (line) => progress.print(`${name}: ${line}`),
+      });
+    await progress.step('Removing the nodes', () => Promise.all(nodes.map(removeNode)));
+    await removeServerContainers(new Engine(docker, new SystemClock()), clusterId, purges);
   }
 
   close(): void {}
+}
+
+/** Removes a node's pods and containers. `purges` skips the graceful termination, and deletes the volume. Idempotent. */
+export async function removeContainerNode(
+  docker: DockerAddress,
+  clusterId: string,
+  purges: boolean,
+  progress: Pick<Progress, 'print'>,
+): Promise<void> {
+  const clock = new SystemClock();
+  const containers = new NodeContainers(docker, clusterId, clock);
+  if ((await containers.exist()) || (await nodesInDocker(docker, clusterId, clock)).length > 0) {
+    const isUsable = await containers.ensure(progress).then(
+      () => true,
+      (error: Error) => progress.print(`Removing pods without terminating them gracefully: ${error.message}`),
+    );
+    if (isUsable) await runNodeProcess(containers, purges ? 'kill-pods' : 'stop-pods', progress);
+  }
+  await removeClusterFromDocker({ docker, clusterId, clock, asRoot: async () => {} });
+  await containers.remove(purges);
 }

@@ -15,6 +15,9 @@ import {
   assertWritable,
 } from '../node/data-directory.js';
 import { readContainerRecord } from '../node/container/container-record.js';
+import { readPersistedMachine } from '../node/persisted-machine.js';
+import { readLayout } from '../distributed/layout.js';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { removeGitIgnore } from '../node/git-ignore.js';
 import { NodeCleanup } from './node-cleanup.js';
 import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine-directories.js';
@@ -62,9 +65,8 @@ export async function takeDown(
     progress.print(
       `These entries of ${shown} are deleted, with all that is in them: ${readdirSync(dataDirectory).filter(isClusterFile).join(', ')}.`,
     );
-  const container = readContainerRecord(dataDirectory);
-  if (purge && container)
-    progress.print("The node's Docker volume holds the cluster's persistent volumes, if it has any.");
+  const container = findNodeEngine(dataDirectory);
+  if (purge && container) progress.print("Each node's Docker volume holds its persistent volumes, if it has any.");
   if (dryRun)
     return `This would ${purge ? 'delete' : 'stop'} the cluster in ${shown}. Nothing was changed (--dry-run).`;
   const mayHaveClaims = claims.length > 0 || (purge && container !== undefined);
@@ -92,6 +94,13 @@ export async function takeDown(
   } finally {
     cleanup.close();
   }
+}
+
+/** Undefined unless the cluster's nodes run, or have run, in containers. */
+function findNodeEngine(dataDirectory: string): { readonly docker: DockerAddress } | undefined {
+  if (!readLayout(dataDirectory)) return readContainerRecord(dataDirectory);
+  const docker = readPersistedMachine(dataDirectory)?.docker;
+  return docker && { docker };
 }
 
 /** Only a cluster run by root has files in the kubelet directory. */

@@ -18,6 +18,7 @@ import { HOLDS_FILE } from '../../node-agent/volumes/held-host-paths.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
+import { distributedDirectory } from '../distributed/layout.js';
 import { containerRecordFile } from './container/container-record.js';
 import { machineAddressFile } from '../process/machine-address.js';
 import { cacheDirectory } from './machine-caches.js';
@@ -66,6 +67,7 @@ export const clusterFiles = [
   ingressProxyDirectory,
   dashboardLoginsDirectory,
   'store',
+  distributedDirectory,
   BACKUP_STATE_DIRECTORY,
   LAST_START_FILE,
   'helm-runs',

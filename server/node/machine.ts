@@ -71,6 +71,8 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
       readonly shapesFile?: string;
       /** Simulated only as a fallback, because there is no Docker Engine. */
       readonly isStandIn?: boolean;
+      /** The only node gets the agent's name, without a number. */
+      readonly hasExactName?: boolean;
     })
 );
 
@@ -217,7 +219,7 @@ export const describeRegistrationError = (error: Error): string =>
 /** Returns one name, or one per simulated node. Throws if a name is invalid. */
 export function nodeNamesOf(options: MachineOptions, name?: string): readonly string[] {
   const names =
-    options.runtime !== 'simulated'
+    options.runtime !== 'simulated' || options.hasExactName
       ? [name ?? machineName()]
       : Array.from({ length: options.nodes }, (_, i) => `${name ?? 'node'}-${i + 1}`);
   const invalid = names.find((candidate) => dns1123Subdomain(candidate).length + labelValue(candidate).length > 0);

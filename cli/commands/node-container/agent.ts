@@ -7,7 +7,6 @@ import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { LinkedBus } from '../../../bus/link/linked-bus.js';
 import type { FindLogins } from '../../../node-agent/containers/node-logins.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
-import type { Logger } from '../../../runtime/process/logger.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-labels.js';
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { LogMirror } from '../../../server/node/container/log-mirror.js';
@@ -23,6 +22,7 @@ import { Progress } from '../../../server/process/progress.js';
 import { writeRunFile } from '../../../server/process/run-file.js';
 import type { EngineMachine } from './engine-machine.js';
 import { findOfferedPorts } from './offered-ports.js';
+import { relayingLogger } from './relaying-logger.js';
 
 const USUAL_PORTS = { api: 6_443, kubelet: 10_250 };
 /** For all pods of the node together. */
@@ -87,18 +87,6 @@ async function startAgent(
       annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },
     },
   });
-}
-
-function relayingLogger(link: Link): Logger {
-  const write = (level: keyof Logger) => (fields: Record<string, unknown>, message: string) => {
-    if (level === 'debug' && process.env['TROUPE_LOG_LEVEL'] !== 'debug') return;
-    try {
-      link.notify('log', [level, JSON.parse(JSON.stringify(fields)), message]);
-    } catch {
-      link.notify('log', [level, {}, message]); // Fields that are not JSON must not fail the caller.
-    }
-  };
-  return { debug: write('debug'), info: write('info'), warn: write('warn'), error: write('error') };
 }
 
 /** Listens on behalf of a server of `troupe up`, and returns the port. */

@@ -23,6 +23,7 @@ export async function runInNodeContainer([command, clusterId = '']: readonly str
   if (process.env['DOCKER_HOST'] !== `unix://${ENGINE_SOCKET}`)
     throw new Error("this command runs only in the node's container; see --node-container in `troupe up --help`");
   if (command === 'agent') return serveAgent(clusterId);
+  if (command === 'distributed-agent') return serveDistributedAgent(clusterId);
   if (command === 'demo-image')
     await (await import('../up/demo-image.js')).buildDemoImage(dockerImageStore({ socketPath: ENGINE_SOCKET }), {
       yes: false,
@@ -37,12 +38,25 @@ async function serveAgent(clusterId: string): Promise<void> {
   const opening = openExclusively(clusterId);
   opening.catch(() => {}); // The call `start` reports it.
   const { runAgent } = await import('./agent.js');
+  const { link, onPoll } = openLink();
+  await runAgent(link, opening, onPoll);
+  lock?.release();
+  process.exit();
+}
+
+async function serveDistributedAgent(clusterId: string): Promise<void> {
+  const opening = openExclusively(clusterId);
+  opening.catch(() => {}); // The first call reports it.
+  const { DistributedAgent } = await import('./distributed-agent.js');
+  const { link, onPoll } = openLink();
+  new DistributedAgent(link, clusterId, opening, onPoll).serve();
+}
+
+function openLink(): { readonly link: Link; readonly onPoll: () => void } {
   const link = new Link(Duplex.from({ readable: process.stdin, writable: process.stdout }));
   let silence: NodeJS.Timeout | undefined;
   void link.closed.then(() => setTimeout(() => process.exit(1), STOP_MS_MAX));
-  await runAgent(link, opening, () => void (silence ??= setTimeout(() => link.close(), SILENCE_MS_MAX)).refresh());
-  lock?.release();
-  process.exit();
+  return { link, onPoll: () => void (silence ??= setTimeout(() => link.close(), SILENCE_MS_MAX)).refresh() };
 }
 
 function listVolumes(): string[] {

@@ -18,6 +18,9 @@ import { type RunningFleet, runningFleets } from '../../../fleet/state/running-f
 import { stdout } from '../../../server/process/terminal.js';
 import { FileAgentState } from '../../../node-agent/node/agent-state.js';
 import { agentDirectoryOf } from '../../../fleet/state/own-standing.js';
+import { readStatus } from '../../../fleet/distributed/status-file.js';
+import { distributedDirectory } from '../../../server/distributed/layout.js';
+import { describeParts, type DistributedParts } from './distributed-parts.js';
 import { describePausedPods, type PausedPod, readPausedPods } from './paused-pods.js';
 import { readExclusion } from '../../../fleet/state/exclusion.js';
 
@@ -33,6 +36,8 @@ interface ClusterStatus {
   readonly process: number;
   /** On this machine's node. Absent if there is none. */
   readonly pausedPods?: readonly PausedPod[] | undefined;
+  /** Of a cluster that was created with `--hosts`. */
+  readonly distributed?: DistributedParts | undefined;
   /** This machine's role in a cluster created by `troupe init`. */
   readonly fleet?: {
     readonly cluster: string;
@@ -89,6 +94,13 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
       ...(fleet.health ? describeVoters(fleet.health) : []),
     ];
   });
+  for (const { folder, distributed } of clusters)
+    if (distributed)
+      notes.push(
+        '',
+        ...(clusters.length > 1 ? [`${displayPath(folder)}:`] : []),
+        ...describeParts(distributed, Date.now()),
+      );
   notes.push(...clusters.flatMap(({ pausedPods }) => describePausedPods(pausedPods)));
   return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
 }
@@ -146,7 +158,7 @@ const pausedPodsIn = (agentDirectory: string): Promise<PausedPod[] | undefined> 
 function describeNoCluster(wanted: string | undefined): string {
   const directory = wanted ?? likelyDirectory();
   const where = wanted === undefined ? 'on this machine' : `in ${displayPath(wanted)}`;
-  const isStopped = existsSync(path.join(directory, 'store'));
+  const isStopped = ['store', distributedDirectory].some((name) => existsSync(path.join(directory, name)));
   const start = commandLine('up', dataFlag(directory));
   return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(directory)} is stopped; start it with: ${start}` : ''}`;
 }
@@ -154,6 +166,7 @@ function describeNoCluster(wanted: string | undefined): string {
 async function statusOf({ directory, run, since }: RunningCluster): Promise<ClusterStatus> {
   const { url, runtime, pid } = run;
   const nodes = await countNodes({ data: directory });
+  const status = readStatus(directory);
   return {
     folder: directory,
     api: url,
@@ -162,6 +175,7 @@ async function statusOf({ directory, run, since }: RunningCluster): Promise<Clus
     since: since.toISOString(),
     process: pid,
     pausedPods: await pausedPodsIn(directory),
+    distributed: status && { parts: status.parts, faults: status.faults },
   };
 }
 

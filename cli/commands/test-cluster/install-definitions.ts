@@ -1,34 +1,36 @@
 /** Creates CustomResourceDefinitions through the API, so that they are decoded and validated as any client's are. */
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import type { EmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
+import { pollUntil, SystemClock } from '../../../runtime/process/clock.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
-import type { Condition } from '../../../schemas/meta/object.js';
+import type { Condition, KubeObject } from '../../../schemas/meta/object.js';
 import type { Definition } from './read-definitions.js';
-import { untilCached } from './until-cached.js';
 
 const API_VERSION = 'apiextensions.k8s.io/v1';
-const TYPE = 'customresourcedefinitions.apiextensions.k8s.io';
+const POLL = { deadlineMs: 60_000, intervalMs: 10 };
 
 /** Resolves once all are Established. Throws a one-line Error that names the file. */
-export async function installDefinitions(cluster: EmbeddedCluster, definitions: readonly Definition[]): Promise<void> {
-  const client = await ClusterClient.connect({ kubeconfig: cluster.kubeconfigPath });
+export async function installDefinitions(kubeconfig: string, definitions: readonly Definition[]): Promise<void> {
+  const client = await ClusterClient.connect({ kubeconfig });
   try {
     for (const definition of definitions) await create(client, definition);
+    for (const definition of definitions)
+      if (!(await pollUntil(new SystemClock(), POLL, () => isEstablished(client, definition))))
+        throw new Error(`timed out waiting for ${definition.object.metadata.name} to be established`);
   } finally {
     client.close();
   }
-  const cache = await cluster.caches.of(TYPE);
-  for (const { file, object } of definitions) {
-    const { name } = object.metadata;
-    await untilCached(cache, `${name} to be established`, () => {
-      const conditions = cache.get(name)?.object.status?.conditions as readonly Condition[] | undefined;
-      const accepted = conditionOf(conditions, 'NamesAccepted');
-      const established = conditionOf(conditions, 'Established');
-      if (established?.status !== 'False') return established?.status === 'True';
-      const { message } = accepted?.status === 'False' ? accepted : established;
-      throw new Error(`failed to install ${name} from ${file}: ${message}`);
-    });
-  }
+}
+
+/** Throws if it never will be. */
+async function isEstablished(client: ClusterClient, { file, object }: Definition): Promise<boolean> {
+  const { name } = object.metadata;
+  const { status } = await client.get<KubeObject>(`/apis/${API_VERSION}/customresourcedefinitions/${name}`);
+  const conditions = status?.conditions as readonly Condition[] | undefined;
+  const accepted = conditionOf(conditions, 'NamesAccepted');
+  const established = conditionOf(conditions, 'Established');
+  if (established?.status !== 'False') return established?.status === 'True';
+  const { message } = accepted?.status === 'False' ? accepted : established;
+  throw new Error(`failed to install ${name} from ${file}: ${message}`);
 }
 
 async function create(client: ClusterClient, { file, object }: Definition): Promise<void> {

@@ -17,8 +17,11 @@ export async function runTestCluster(command: readonly string[], options: TestCl
   const watchdog = new Watchdog((options.runtime ?? 'simulated') !== 'simulated');
   let status: ExitStatus = 1;
   try {
-    const { startTemporaryCluster } = await import('./temporary-cluster.js');
-    const cluster = await startTemporaryCluster(watchdog.directory, options, definitions ?? []);
+    const start =
+      options.hosts === undefined
+        ? (await import('./temporary-cluster.js')).startTemporaryCluster
+        : (await import('./temporary-distributed.js')).startTemporaryDistributed;
+    const cluster = await start(watchdog.directory, options, definitions ?? []);
     status = options.untilStdinCloses
       ? await serveUntilStdinCloses(cluster.url, cluster.kubeconfigPath)
       : await runCommand(command, commandEnvironment(process.env, cluster.kubeconfigPath), {

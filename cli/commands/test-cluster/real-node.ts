@@ -17,14 +17,22 @@ export async function prepareRealNode(
   dataDirectory: string,
   progress: Progress,
 ): Promise<MachineOptions> {
-  disablePrompts(); // The terminal belongs to the command.
-  const problem = runtime === 'docker' ? await findEngineProblem(resolveDockerAddress()) : undefined;
-  if (problem !== undefined) throw new Error(`${problem}. Start Docker, or use --runtime simulated`);
+  const resolved = await resolveRuntime(runtime, dataDirectory, progress);
   const options = { runtime, yes: false, data: dataDirectory, demo: false, cluster: 'troupe' };
-  const resolved = await resolveMachineOptions(options, dataDirectory, progress).catch((error: Error) => {
-    throw new Error(error.message.replace(/, or pass --yes$/, ''), { cause: error });
-  });
   const machine = await locateNode(resolved, options, dataDirectory, progress);
   persistMachine(dataDirectory, machine); // Before any container exists, so that `troupe down` finds them all.
   return machine;
+}
+
+export async function resolveRuntime(
+  runtime: 'docker' | 'containerd',
+  dataDirectory: string,
+  progress: Progress,
+): Promise<MachineOptions> {
+  disablePrompts(); // The terminal belongs to the command.
+  const problem = runtime === 'docker' ? await findEngineProblem(resolveDockerAddress()) : undefined;
+  if (problem !== undefined) throw new Error(`${problem}. Start Docker, or use --runtime simulated`);
+  return resolveMachineOptions({ runtime, yes: false }, dataDirectory, progress).catch((error: Error) => {
+    throw new Error(error.message.replace(/, or pass --yes$/, ''), { cause: error });
+  });
 }

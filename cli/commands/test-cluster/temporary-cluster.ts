@@ -1,12 +1,10 @@
 /** Starts the embedded cluster of `troupe up` for one test run, and waits until a test can rely on it. */
-import { appendFileSync } from 'node:fs';
-import path from 'node:path';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../../schemas/meta/object.js';
 import { type EmbeddedCluster, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
-import { fileLogger } from '../../../server/process/file-logger.js';
 import { Progress } from '../../../server/process/progress.js';
+import { openLog } from './open-log.js';
 import type { Definition } from './read-definitions.js';
 import { admissionFlagsOf, type TestClusterOptions } from './test-cluster-options.js';
 import { untilCached } from './until-cached.js';
@@ -27,7 +25,7 @@ export async function startTemporaryCluster(
   const progress = new WarningsOnly();
   const isApiOnly = options.controllers === 'none';
   const { runtime = 'simulated', nodes = isApiOnly ? 0 : 1 } = options;
-  const logger = fileLogger(options.logFile ? createLogFile(options.logFile) : path.join(dataDirectory, 'troupe.log'));
+  const logger = openLog(dataDirectory, options.logFile);
   const machine: MachineOptions =
     runtime === 'simulated'
       ? { runtime, nodes }
@@ -54,21 +52,11 @@ export async function startTemporaryCluster(
     await cluster.settled;
     if (!isApiOnly) await untilPodsCanRun(cluster, nodes);
     if (definitions.length > 0)
-      await (await import('./install-definitions.js')).installDefinitions(cluster, definitions);
+      await (await import('./install-definitions.js')).installDefinitions(cluster.kubeconfigPath, definitions);
     return cluster;
   } catch (error) {
     await cluster.stop();
     throw error;
-  }
-}
-
-/** The logger drops the lines that it cannot write. */
-function createLogFile(file: string): string {
-  try {
-    appendFileSync(file, '');
-    return file;
-  } catch (error) {
-    throw new Error(`--log-file: ${(error as Error).message}`, { cause: error });
   }
 }
 

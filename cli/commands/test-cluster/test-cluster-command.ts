@@ -1,6 +1,7 @@
 /** Defines `troupe test-cluster`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { collectValues, withAdmissionFlags, withBundlesFlag } from '../../../server/flags/access-flags.js';
+import { hostsOption } from '../../../server/flags/hosts-flag.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 
@@ -22,9 +23,10 @@ export function addTestCluster(program: Command): Command {
     .argument('[args...]', 'The command and its arguments. It gets KUBECONFIG and USE_EXISTING_CLUSTER=true')
     .usage('[options] <args...>')
     .addOption(new Option('--controllers <set>', controllersHelp).choices(['all', 'none']).default('all'))
-    .option('--nodes <count>', 'Number of simulated nodes (default: 1)', parseNodes)
+    .addOption(hostsOption())
+    .option('--nodes <count>', 'Number of nodes; without --hosts, several must be simulated (default: 1)', parseNodes)
     .addOption(
-      new Option('--runtime <name>', 'Container runtime')
+      new Option('--runtime <name>', 'Container runtime; with --hosts, docker runs each node in a container')
         .choices(['simulated', 'docker', 'containerd'])
         .default('simulated'),
     )
@@ -39,7 +41,11 @@ export function addTestCluster(program: Command): Command {
   return withAdmissionFlags(withBundlesFlag(command))
     .addHelpText(
       'after',
-      examples('test-cluster', ['--nodes 3 --crds config/crd/bases npm test', '--controllers none go test ./...']),
+      examples('test-cluster', [
+        '--nodes 3 --crds config/crd/bases npm test',
+        '--controllers none go test ./...',
+        '--hosts 3 --nodes 3 --runtime docker ./e2e.sh',
+      ]),
     )
     .action(async (words, options) => (await import('./main.js')).runTestCluster(words, options));
 }

@@ -3,6 +3,7 @@ import type { AdmissionFlags } from '../../../server/admission/admission-flags.j
 
 export interface TestClusterOptions extends AdmissionFlags {
   readonly controllers?: 'all' | 'none';
+  readonly hosts?: number;
   readonly nodes?: number;
   readonly runtime?: 'simulated' | 'docker' | 'containerd';
   readonly crds?: readonly string[];
@@ -13,14 +14,16 @@ export interface TestClusterOptions extends AdmissionFlags {
 
 /** Throws a one-line Error. */
 export function validateOptions(command: readonly string[], options: TestClusterOptions): void {
-  const { controllers, nodes, runtime = 'simulated', untilStdinCloses } = options;
+  const { controllers, hosts, nodes, runtime = 'simulated', untilStdinCloses } = options;
   if (!command[0] && !untilStdinCloses)
     throw new Error('test-cluster needs a command to run, as in `troupe test-cluster npm test`');
   if (controllers === 'none' && (nodes || runtime !== 'simulated'))
     throw new Error(
       `--controllers none runs no nodes: remove ${nodes ? `--nodes ${nodes}` : `--runtime ${runtime}`}, or use --controllers all`,
     );
-  if (runtime !== 'simulated' && nodes !== undefined && nodes !== 1)
+  if (hosts !== undefined && controllers === 'none')
+    throw new Error('--controllers none runs no hosts: remove --hosts, or use --controllers all');
+  if (hosts === undefined && runtime !== 'simulated' && nodes !== undefined && nodes !== 1)
     throw new Error(`--runtime ${runtime} runs one node, not ${nodes}: remove --nodes, or use --runtime simulated`);
 }
 

@@ -5,6 +5,7 @@
 import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
 import path from 'node:path';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { readLayout, stayingNodes } from '../../../server/distributed/layout.js';
 import { describeDashboard } from './dashboard-line.js';
 import { isKept } from './flag-lifetimes.js';
 import { describeFlags, parseFlagValues } from './flag-values.js';
@@ -28,7 +29,9 @@ export async function attach(
   const stop = commandLine('down', [...dataFlag(dataDirectory), '--keep-pods']);
   if (run.flags?.['--no-controllers'] && options.controllers !== false)
     progress.print(`Its controllers are still off. To start them, stop it first (pods keep running): ${stop}`);
-  const others = Object.entries(ignoredFlags(parseFlagValues(options.args, process.cwd()), run));
+  const others = Object.entries(
+    ignoredFlags(parseFlagValues(options.args, process.cwd()), withCounts(run, dataDirectory)),
+  );
   if (others.length > 0) {
     const names = others.map(([flag, values]) => describeFlags({ [flag]: values })).join(', ');
     const set = commandLine('settings', ['set', ...dataFlag(dataDirectory)]);
@@ -53,6 +56,14 @@ export async function attach(
   if (process.connected) (await import('./detached-start.js')).reportReady();
   if (!options.detach) await followLog(dataDirectory);
   process.exit(0);
+}
+
+/** A distributed cluster grows and shrinks while it runs. */
+function withCounts(run: RunFile, dataDirectory: string): RunFile {
+  const layout = readLayout(dataDirectory);
+  if (!layout) return run;
+  const counts = { '--hosts': String(layout.hosts.length), '--nodes': String(stayingNodes(layout).length) };
+  return { ...run, flags: { ...run.flags, ...counts } };
 }
 
 /** Follows the log until the cluster stops or the user presses Ctrl-C. */

@@ -9,6 +9,8 @@ import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
+import { nodeIdOf, readLayout, stayingNodes } from '../../../server/distributed/layout.js';
+import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { exampleFile } from '../../../server/process/installation.js';
@@ -28,6 +30,11 @@ export interface DemoOptions {
   readonly progress: Progress;
   /** Called when the page is no longer served, because the Deployment was deleted. */
   readonly onDeleted?: (() => void) | undefined;
+}
+
+interface NodeContainer {
+  readonly docker: DockerAddress;
+  readonly id: string;
 }
 
 const replicas = 3;
@@ -52,13 +59,11 @@ async function run(options: DemoOptions): Promise<void> {
   const directory = exampleFile('hello');
   progress.print('');
   const [dataDirectory, isReal] = [path.dirname(kubeconfigPath), runtime !== 'simulated'];
-  const container = isReal ? readContainerRecord(dataDirectory) : undefined;
+  const container = isReal ? findNodeContainer(dataDirectory) : undefined;
   const isInContainer = container !== undefined;
   if (isReal)
     await progress.step(`Building the demo image ${DEMO_IMAGE}`, () =>
-      container
-        ? buildInNodeContainer(container.docker, options)
-        : buildDemoImage(imageStoreOf(dataDirectory), options),
+      container ? buildInNodeContainer(container, options) : buildDemoImage(imageStoreOf(dataDirectory), options),
     );
   const lines: string[] = [];
   const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' }, (line) => lines.push(line));
@@ -93,14 +98,24 @@ async function watchForDeletion({ client, types, namespace }: Session): Promise<
   return deletion.signal;
 }
 
+/** The nodes of a distributed cluster share their images, so any of them will do. */
+function findNodeContainer(dataDirectory: string): NodeContainer | undefined {
+  const clusterId = knownClusterId(dataDirectory)!;
+  const layout = readLayout(dataDirectory);
+  const docker = (layout ? readPersistedMachine(dataDirectory) : readContainerRecord(dataDirectory))?.docker;
+  if (!docker || !layout) return docker && { docker, id: clusterId };
+  const [node] = stayingNodes(layout);
+  if (!node) throw new Error('the cluster has no node');
+  return { docker, id: nodeIdOf(clusterId, node.name) };
+}
+
 /** The container has a busybox for the engine's architecture. */
-async function buildInNodeContainer(docker: DockerAddress, { kubeconfigPath, progress }: DemoOptions): Promise<void> {
+async function buildInNodeContainer({ docker, id }: NodeContainer, { progress }: DemoOptions): Promise<void> {
   const [{ NodeContainers }, { runNodeProcess }] = await Promise.all([
     import('../../../server/node/container/node-containers.js'),
     import('../../../server/node/container/node-process.js'),
   ]);
-  const clusterId = knownClusterId(path.dirname(kubeconfigPath))!;
-  await runNodeProcess(new NodeContainers(docker, clusterId, new SystemClock()), 'demo-image', progress);
+  await runNodeProcess(new NodeContainers(docker, id, new SystemClock()), 'demo-image', progress);
 }
 
 async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> {

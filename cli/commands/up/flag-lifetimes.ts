@@ -46,6 +46,7 @@ export const FLAGS_BY_LIFETIME = {
     '--api',
     '--authorization-mode',
     '--dashboard-port',
+    '--hosts',
     '--log-archive-size',
     '--log-retention',
     '--node-container',

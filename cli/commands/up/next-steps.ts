@@ -1,6 +1,7 @@
 /** Prints how to reach the cluster and what to try next, at the end of every start. */
 import path from 'node:path';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
+import { readLayout } from '../../../server/distributed/layout.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
@@ -18,12 +19,15 @@ export interface ClusterInfo {
 export function printNextSteps({ url, kubeconfigPath, runtime, dashboard }: ClusterInfo, progress: Progress): void {
   progress.print(`  API         ${url}`);
   progress.print(`  kubeconfig  ${displayPath(kubeconfigPath)}`);
-  const [httpPort] = readContainerRecord(path.dirname(kubeconfigPath))?.edgePorts.split(',') ?? [];
+  const dataDirectory = path.dirname(kubeconfigPath);
+  const layout = readLayout(dataDirectory);
+  const [httpPort] = (layout ?? readContainerRecord(dataDirectory))?.edgePorts.split(',') ?? [];
   if (httpPort && runtime === 'docker')
     progress.print(`  Ingresses   http://localhost${httpPort === '80' ? '' : `:${httpPort}`}`);
   progress.print(`  Dashboard   ${dashboard}\n`);
   progress.print('Try next:');
   for (const command of commandsFor(kubeconfigPath, runtime)) progress.print(`  ${command}`);
+  if (layout) progress.print(`  ${commandLine('actors', dataFlag(dataDirectory))}`);
   if (!onPath('kubectl'))
     progress.print(
       `\nkubectl is not installed. Use the built-in client, \`${commandLine('k')}\`, or install kubectl: https://kubernetes.io/docs/tasks/tools/`,

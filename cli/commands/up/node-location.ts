@@ -93,7 +93,7 @@ export async function locateNode(
 }
 
 /** On Linux, only root can usually listen on port 80. */
-function defaultEdgePorts(): string {
+export function defaultEdgePorts(): string {
   const setting = '/proc/sys/net/ipv4/ip_unprivileged_port_start';
   const isRestricted = process.geteuid?.() !== 0 && existsSync(setting) && Number(readFileSync(setting, 'utf8')) > 80;
   return isRestricted ? '8080,8443' : '80,443';

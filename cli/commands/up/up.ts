@@ -1,4 +1,4 @@
-/** `troupe up`: runs a single-node cluster in the foreground. */
+/** `troupe up`: runs a cluster on this machine, by default in this one process. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { AccessFlags } from '../../../server/auth/access-options.js';
@@ -15,9 +15,8 @@ import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embe
 import { fileLogger } from '../../../server/process/file-logger.js';
 import { isRuntimeChanged, persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
-import { machineName, type MachineOptions } from '../../../server/node/machine.js';
+import type { MachineOptions } from '../../../server/node/machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
-import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
@@ -29,16 +28,17 @@ import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../../../actors/scheduler/profiles/default-profile.js';
 import { removeRunFile, runningCluster, writeRunFile } from '../../../server/process/run-file.js';
 import { parseServiceRangeFlag } from '../../../server/control-plane/service-ranges.js';
+import { assertNotRunningCopy } from './running-copy.js';
+import { startClients } from './start-clients.js';
+import { assertFormIsKept, isDistributed } from './cluster-form.js';
 import { effectiveFlags } from './start-flags.js';
 import { StartSettings } from './start-settings.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
-import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
 import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
 import { features } from '../../../server/features.js';
 import { checkFeatureFlags, type FeatureFlags } from '../../../server/flags/feature-flags.js';
-import type { ClientContext } from '../../../features/feature.js';
 import type { FastReplacementFlag } from '../../../server/flags/fast-replacement-flag.js';
 
 export interface UpOptions
@@ -55,6 +55,7 @@ export interface UpOptions
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
   readonly demo: boolean;
+  readonly hosts?: number;
   readonly bus?: string;
   readonly store?: string;
   readonly storeCaFile?: string;
@@ -100,6 +101,7 @@ export async function up(options: UpRequest): Promise<void> {
   checkFeatureFlags(options, features);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
+  assertFormIsKept(options, dataDirectory);
   const found = runningCluster(dataDirectory);
   const running = found?.pid === process.pid ? undefined : found; // The watchdog restarts a process under its PID.
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
@@ -107,7 +109,9 @@ export async function up(options: UpRequest): Promise<void> {
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
   if (existsSync(dataDirectory + path.sep)) assertWritable(dataDirectory);
   const settings = await StartSettings.load(options, dataDirectory);
-  const answer = await askForNodeContainer(settings.options, dataDirectory);
+  assertFormIsKept(settings.options, dataDirectory);
+  const hasHosts = isDistributed(settings.options, dataDirectory);
+  const answer = hasHosts ? undefined : await askForNodeContainer(settings.options, dataDirectory);
   if (options.detach)
     return (await import('./detached-start.js')).startDetached(
       dataDirectory,
@@ -118,7 +122,8 @@ export async function up(options: UpRequest): Promise<void> {
   const isNew = createDataDirectory(dataDirectory);
   if (options.config !== undefined) holdDataDirectoryOpen(dataDirectory);
   try {
-    await startInForeground(settings, answer, dataDirectory, progress);
+    if (hasHosts) await (await import('./up-distributed.js')).upDistributed(settings, dataDirectory, progress);
+    else await startInForeground(settings, answer, dataDirectory, progress);
   } catch (error) {
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
     throw settings.explain(error as Error);
@@ -170,7 +175,9 @@ async function startInForeground(
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
   const clientStops =
-    options.controllers === false ? [] : startClients(cluster, dataDirectory, options.bus !== undefined, progress);
+    options.controllers === false
+      ? []
+      : startClients(kubeconfigPath, dataDirectory, options.bus !== undefined, progress);
   const stop = () => {
     for (const stopClient of clientStops) stopClient();
     return cluster.stop();
@@ -192,30 +199,6 @@ async function startInForeground(
     (await import('./detached-start.js')).reportReady();
   }
   // From here on, the API's socket keeps the process alive.
-}
-
-/** On a shared store, other machines may have the same files. An embedded cluster survives a change of hostname. */
-function startClients({ kubeconfigPath }: Cluster, dataDirectory: string, isShared: boolean, progress: Progress) {
-  const node = isShared ? machineName() : 'local';
-  const context: ClientContext = {
-    dataDirectory,
-    kubeconfig: kubeconfigPath,
-    node,
-    isMember: (name) => name === node || (isShared && name !== 'local'),
-    clock: new SystemClock(),
-    logger: fileLogger(path.join(dataDirectory, 'troupe.log')),
-    progress,
-  };
-  return features.flatMap((feature) => feature.startClient?.(context) ?? []);
-}
-
-/** The two clusters would remove each other's containers. */
-function assertNotRunningCopy(dataDirectory: string): void {
-  const twin = findRunningOriginal(dataDirectory);
-  if (twin === undefined) return;
-  throw new Error(
-    `${displayPath(dataDirectory)} is a copy of ${displayPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
-  );
 }
 
 /** The scheduler configuration code is loaded only if a flag needs it. */

@@ -38,5 +38,28 @@ export interface RelayedServer {
   readonly port: number;
 }
 
+export interface BridgeAddress {
+  readonly ip: string;
+  readonly mac: string;
+}
+
+/** While a node is cut off, the nodes that it still reaches. Otherwise undefined. */
+export type Isolation = readonly BridgeAddress[] | undefined;
+
+/** The argument of the call `start` in a distributed cluster, which returns once the node has tested its data path. */
+export interface DistributedNodeStart {
+  /** The flags of `troupe node-agent`, except for the data directory and those for NATS. */
+  readonly flags: readonly string[];
+  readonly busKey: string;
+  readonly clientHost: string;
+}
+
+/** The reply to `poll` in a distributed cluster, whose argument is the node's Isolation. */
+export interface DistributedNodePollReply {
+  readonly pid: number;
+  /** The TCP ports to offer on the user's loopback address. Absent until the agent has started. */
+  readonly ports?: readonly number[] | undefined;
+}
+
 /** Ends the output of a command other than the agent, once it has succeeded. */
 export const DONE = 'done\n';

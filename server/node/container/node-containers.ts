@@ -13,7 +13,7 @@ import { removeForcibly } from '../../../node-agent/containers/docker/remove.js'
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Progress } from '../../process/progress.js';
 import { nodeContainerName } from './container-record.js';
-import { ENGINE_SOCKET, VOLUME_MOUNT } from './messages.js';
+import { type BridgeAddress, ENGINE_SOCKET, VOLUME_MOUNT } from './messages.js';
 import { packNodeFiles } from './node-files.js';
 import { ensureNodeImage, NODE_IMAGE, removeOtherNodeImages } from './node-image.js';
 
@@ -39,7 +39,9 @@ export class NodeContainers {
     private readonly docker: DockerAddress,
     readonly clusterId: string,
     clock: Clock,
+    files?: Buffer,
   ) {
+    this.#files = files;
     this.engine = new Engine(docker, clock);
     this.name = nodeContainerName(clusterId);
     this.#networkName = `${this.name}-network`;
@@ -63,6 +65,33 @@ export class NodeContainers {
 
   async exist(): Promise<boolean> {
     return (await this.#inspect(this.#networkName)) !== undefined;
+  }
+
+  /** Where other containers on the engine's bridge reach the node. Undefined while it is off. */
+  async findAddress(): Promise<BridgeAddress | undefined> {
+    const bridge = (await this.#inspect(this.#networkName))?.NetworkSettings.Networks['bridge'];
+    return bridge?.IPAddress ? { ip: bridge.IPAddress, mac: bridge.MacAddress } : undefined;
+  }
+
+  /** Kills the node's processes and pods, and discards its network namespace. Idempotent. */
+  async powerOff(): Promise<void> {
+    const { engine } = this;
+    await removeForcibly(engine, this.name);
+    // The stopped container tells `troupe down` that the node has a mount on the engine's machine.
+    if (await this.findAddress()) await engine.call((docker) => docker.getContainer(this.#networkName).kill());
+    const filters = { label: [`${labels.cluster}=${this.clusterId}`] };
+    const running = await engine.call((docker) => docker.listContainers({ filters }));
+    // A container may exit by itself meanwhile, so the result is what counts.
+    await Promise.allSettled(running.map(({ Id }) => engine.call((docker) => docker.getContainer(Id).kill())));
+    const left = await engine.call((docker) => docker.listContainers({ filters }));
+    if (left.length > 0) throw new Error(`the engine has failed to kill ${left.length} of the node's containers`);
+  }
+
+  /** Sends SIGKILL to a process that runs in the node's container. */
+  async killProcess(pid: number): Promise<void> {
+    const Cmd = ['sh', '-c', `kill -s KILL ${pid}`];
+    const exec = await this.engine.call((docker) => docker.getContainer(this.name).exec({ Cmd }));
+    await this.engine.call(() => exec.start({ Detach: true }));
   }
 
   /** Idempotent. */

@@ -27,7 +27,20 @@ RUN apt-get update \
   && chmod 755 /usr/local/bin/systemctl
 `;
 
-export const NODE_IMAGE = `${REPOSITORY}:${hash('sha256', recipeFrom(BASE_IMAGE)).slice(0, 12)}`;
+const tagOf = (recipe: string): string => hash('sha256', recipe).slice(0, 12);
+
+export const NODE_IMAGE = `${REPOSITORY}:${tagOf(recipeFrom(BASE_IMAGE))}`;
+
+export const SERVER_PACKAGES = ['nats-server', 'redis-server'];
+
+const SERVERS_RECIPE = String.raw`FROM ${NODE_IMAGE}
+RUN apt-get update \
+  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${SERVER_PACKAGES.join(' ')} \
+  && rm -rf /var/lib/apt/lists/*
+`;
+
+/** For a distributed cluster on a machine that lacks NATS or Redis. */
+export const SERVERS_IMAGE = `troupe/servers:${tagOf(SERVERS_RECIPE)}`;
 
 const REPORT_EVERY_MS = 10_000;
 /** The longest time without output from the build. */
@@ -45,12 +58,24 @@ export async function ensureNodeImage(engine: Engine, progress: Pick<Progress, '
   if (await engine.find((docker) => docker.getImage(NODE_IMAGE).inspect())) return;
   progress.print(`Building the node's image ${NODE_IMAGE} from ${BASE_IMAGE} (only once) …`);
   try {
-    await build(engine, await baseImageOf(engine, progress), progress);
+    await build(engine, NODE_IMAGE, recipeFrom(await baseImageOf(engine, progress)), progress);
   } catch (error) {
     throw new Error(
       `failed to build the node's image: ${(error as Error).message}. The engine must reach Docker Hub, or TROUPE_NODE_IMAGE_MIRROR, and Debian's packages once. Otherwise load ${NODE_IMAGE} from another machine (see docs/install/laptop.md#the-nodes-container), or start a new cluster with --node-container off, which has no Services`,
     );
   }
+}
+
+/** Builds the image unless the engine has it. Throws a one-line Error. */
+export async function ensureServersImage(engine: Engine, progress: Pick<Progress, 'print'>): Promise<void> {
+  if (await engine.find((docker) => docker.getImage(SERVERS_IMAGE).inspect())) return;
+  await ensureNodeImage(engine, progress);
+  progress.print(`Building the image ${SERVERS_IMAGE} with NATS and Redis (only once) …`);
+  await build(engine, SERVERS_IMAGE, SERVERS_RECIPE, progress).catch((error: Error) => {
+    throw new Error(
+      `failed to build the image with NATS and Redis: ${error.message}. The engine must reach Debian's packages once. Otherwise load ${SERVERS_IMAGE} from another machine, or install nats-server and redis-server before you create the cluster`,
+    );
+  });
 }
 
 /** Removes the images of other versions. The engine refuses while another cluster uses one. */
@@ -74,11 +99,9 @@ async function baseImageOf(engine: Engine, progress: Pick<Progress, 'print'>): P
   }
 }
 
-async function build(engine: Engine, base: string, progress: Pick<Progress, 'print'>): Promise<void> {
-  const context = tarArchive([
-    { kind: 'file', name: 'Dockerfile', content: Buffer.from(recipeFrom(base)), mode: 0o644 },
-  ]);
-  const options = { t: NODE_IMAGE, forcerm: true, buildargs: proxySettings() };
+async function build(engine: Engine, tag: string, recipe: string, progress: Pick<Progress, 'print'>): Promise<void> {
+  const context = tarArchive([{ kind: 'file', name: 'Dockerfile', content: Buffer.from(recipe), mode: 0o644 }]);
+  const options = { t: tag, forcerm: true, buildargs: proxySettings() };
   const output = (await engine.call((docker) => docker.buildImage(Readable.from([context]), options))) as Readable;
   let [last, aptError, lastAt] = ['waiting for the engine', '', performance.now()];
   const reporting = setInterval(() => {

@@ -16,7 +16,23 @@ export async function prepareContainerNode(
   flags: ContainerNodeOptions['choice'],
   progress: Progress,
 ): Promise<ContainerNodeOptions> {
+  const info = await prepareEngine(docker, progress);
+  const { allowedUnsafeSysctls, seccompDefault, systemReserved, evictionHard, dnsUpstream, dns, yes } = flags;
+  const { logArchiveSize, logRetention, edgePorts } = flags;
+  const own = { allowedUnsafeSysctls, seccompDefault, systemReserved, evictionHard, dnsUpstream, dns, yes };
+  const choice = { ...own, ...pickIngressProxyFlags(flags), logArchiveSize, logRetention, edgePorts };
+  return { name: info.Name ?? 'node', choice: { ...choice, serviceDriver: 'nftables' } };
+}
+
+async function prepareEngine(docker: DockerAddress, progress: Progress): Promise<DockerInfo> {
   const engine = new Engine(docker, new SystemClock());
+  const info = await inspectEngine(engine, 'start with --node-container off, which has no Services');
+  await ensureNodeImage(engine, progress);
+  return info;
+}
+
+/** Throws a one-line Error if the engine cannot run a node in a container. `otherwise` is the way around a rootless one. */
+export async function inspectEngine(engine: Engine, otherwise: string): Promise<DockerInfo> {
   const info: DockerInfo = await engine.call((api) => api.info());
   if (info.OSType !== 'linux' || !ARCHITECTURES.includes(info.Architecture))
     throw new Error(
@@ -24,12 +40,7 @@ export async function prepareContainerNode(
     );
   if (info.SecurityOptions?.includes('name=rootless'))
     throw new Error(
-      'a rootless engine cannot run the node in a container: use an engine that runs as root, or start with --node-container off, which has no Services',
+      `a rootless engine cannot run the node in a container: use an engine that runs as root, or ${otherwise}`,
     );
-  await ensureNodeImage(engine, progress);
-  const { allowedUnsafeSysctls, seccompDefault, systemReserved, evictionHard, dnsUpstream, dns, yes } = flags;
-  const { logArchiveSize, logRetention, edgePorts } = flags;
-  const own = { allowedUnsafeSysctls, seccompDefault, systemReserved, evictionHard, dnsUpstream, dns, yes };
-  const choice = { ...own, ...pickIngressProxyFlags(flags), logArchiveSize, logRetention, edgePorts };
-  return { name: info.Name ?? 'node', choice: { ...choice, serviceDriver: 'nftables' } };
+  return info;
 }

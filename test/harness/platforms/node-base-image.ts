@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
 import { BASE_IMAGE } from '../../../server/node/container/base-image.js';
-import { NODE_PACKAGES } from '../../../server/node/container/node-image.js';
+import { NODE_PACKAGES, SERVER_PACKAGES } from '../../../server/node/container/node-image.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { withPackages } from '../../../tools/debian-package.js';
 import { cachedDirectory, debianRoot } from './debian-root.js';
@@ -21,12 +21,14 @@ const run = promisify(execFile);
 /** With the essential packages, these are what Debian's slim image has of the programs that the node uses. */
 const SLIM = ['apt', 'mount', 'login', 'bsdutils', 'ncurses-base'];
 
+const PACKAGES = [...NODE_PACKAGES, ...SERVER_PACKAGES];
+
 export const BASE_IMAGE_SETTING = 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Returns the image's files as a tar archive, for `docker import`. */
 export async function packBaseImage(progress: Progress): Promise<Readable> {
   const root = await debianRoot({ suite: 'bookworm', packages: SLIM, configure: true }, progress);
-  const extras = await cachedDirectory(`node-base-${NODE_PACKAGES.join('-')}`, (into) =>
+  const extras = await cachedDirectory(`node-base-${PACKAGES.join('-')}`, (into) =>
     progress.step("Fetching the packages of the node's image", () => fillRepository(into, root)),
   );
   const node = ['-C', path.dirname(process.execPath), '--transform=s,^node$,./usr/local/bin/node,', 'node'];
@@ -49,7 +51,7 @@ async function fillRepository(directory: string, root: string): Promise<void> {
   const has = readFileSync(path.join(root, 'var/lib/dpkg/status'), 'utf8');
   for (const name of ['debs', 'etc/apt']) mkdirSync(path.join(directory, name), { recursive: true });
   const entries: string[] = [];
-  await withPackages(directory, { names: NODE_PACKAGES, suite: 'bookworm', has }, async (archives) => {
+  await withPackages(directory, { names: PACKAGES, suite: 'bookworm', has }, async (archives) => {
     for (const [index, archive] of archives.entries()) {
       cpSync(archive, path.join(directory, 'debs', `${index}.deb`));
       const { stdout: fields } = await run('dpkg-deb', ['--field', archive]);

@@ -1,0 +1,26 @@
+/** Formats the parts of a distributed cluster on this machine. Pure. */
+import type { DistributedStatus } from '../../../fleet/distributed/status-file.js';
+import type { PartReport } from '../../../schemas/messages/supervisor.js';
+import { durationText } from '../../../server/process/durations.js';
+import { columnsOf } from '../../output/table.js';
+
+export type DistributedParts = Pick<DistributedStatus, 'parts' | 'faults'>;
+
+export function describeParts({ parts, faults }: DistributedParts, nowMs: number): string[] {
+  const faultsOf = ({ name, site }: PartReport): string =>
+    faults
+      .filter((fault) => fault.name === (fault.kind === 'site' ? site : name))
+      .map(({ action, kind, endsAt }) => {
+        const seconds = Math.max(0, Math.ceil((Date.parse(endsAt) - nowMs) / 1_000));
+        return `${action} ${kind} (${durationText(seconds * 1_000)} left)`;
+      })
+      .join(', ');
+  const rows = parts.map((part) => [
+    part.name,
+    part.state,
+    String(part.restarts),
+    part.site ?? '-',
+    faultsOf(part) || '-',
+  ]);
+  return columnsOf([['PART', 'STATE', 'RESTARTS', 'SITE', 'FAULT'], ...rows]);
+}

@@ -1,0 +1,155 @@
+/** Runs the parts of a distributed cluster, restarts them when they exit, and tracks their states. */
+import { type Clock, sleep } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { PartReport } from '../../schemas/messages/supervisor.js';
+import type { Progress } from '../../server/process/progress.js';
+import { type RunningProcess, Supervisor } from '../supervisor/supervisor.js';
+import type { PartSpec } from './part-specs.js';
+import type { PartStarter } from './part-starter.js';
+
+export interface PartsDependencies {
+  readonly starter: Pick<PartStarter, 'start' | 'writeFiles'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly progress: Pick<Progress, 'print'>;
+  readonly onChange: () => void;
+}
+
+type State = PartReport['state'];
+
+interface Part {
+  spec: PartSpec;
+  state: State;
+  starts: number;
+  /** Exits since it was last ready. */
+  failures: number;
+  /** Explains a failure or a wait. */
+  lastLine: string;
+  /** A fault keeps it stopped. */
+  isHeld: boolean;
+}
+
+/** A node's first attempt may come before NATS has loaded its key. */
+const FAILURES_MAX = 3;
+const READY_MS_MAX = 300_000;
+const POLL_MS = 50;
+const REPORT_EVERY_MS = 10_000;
+/** The lines of Troupe's processes that only the log gets. */
+const ROUTINE_LINE = /^$|^ |^starting|^Waiting: |^SIG|ready after|^The data path test passed/;
+const ERROR_PREFIX = /^troupe: /;
+
+export class Parts {
+  readonly #supervisor: Supervisor;
+  #parts = new Map<string, Part>();
+  /** The supervisor takes one change at a time. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly deps: PartsDependencies) {
+    const { starter, clock, progress } = deps;
+    this.#supervisor = new Supervisor({
+      launcher: {
+        start: ({ name }) => this.#start(this.#parts.get(name)!),
+        writeFiles: (spec) => starter.writeFiles(spec as PartSpec),
+      },
+      clock,
+      print: (line) => progress.print(line),
+    });
+  }
+
+  get reports(): PartReport[] {
+    return [...this.#parts.values()].map(({ spec: { kind, name, site }, state, starts }) => ({
+      kind,
+      name,
+      state,
+      restarts: Math.max(0, starts - 1),
+      site,
+    }));
+  }
+
+  /** Makes these the only parts. Resolves when the others have stopped. */
+  run(specs: readonly PartSpec[]): Promise<void> {
+    return this.#change(() => {
+      const fresh = { state: 'starting', starts: 0, failures: 0, lastLine: '', isHeld: false } as const;
+      const partOf = (spec: PartSpec): Part => Object.assign(this.#parts.get(spec.name) ?? { ...fresh }, { spec });
+      this.#parts = new Map(specs.map((spec) => [spec.name, partOf(spec)]));
+    });
+  }
+
+  /** Kills a part, and keeps it stopped until `release`. */
+  hold(name: string, state: State): Promise<void> {
+    return this.#change(async () => {
+      const part = this.#parts.get(name);
+      if (part) Object.assign(part, { isHeld: true, state });
+      await this.#supervisor.halt(name);
+    });
+  }
+
+  release(name: string): Promise<void> {
+    return this.#change(() => {
+      const part = this.#parts.get(name);
+      if (part) part.isHeld = false;
+    });
+  }
+
+  /** Throws a one-line Error if one of the parts keeps failing, or is not ready in time. */
+  async untilRunning(names: readonly string[]): Promise<void> {
+    const { clock, progress } = this.deps;
+    const startMs = clock.monotonic();
+    for (let reportMs = REPORT_EVERY_MS; ; await sleep(clock, POLL_MS)) {
+      const waiting = names.flatMap((name) => this.#parts.get(name) ?? []).filter(({ state }) => state !== 'running');
+      if (waiting.length === 0) return;
+      const waitedMs = clock.monotonic() - startMs;
+      const failed = waitedMs > READY_MS_MAX ? waiting[0] : waiting.find(({ failures }) => failures >= FAILURES_MAX);
+      if (failed) throw new Error(`${failed.spec.name} did not start: ${failed.lastLine || 'it reported nothing'}`);
+      if (waitedMs < reportMs) continue;
+      reportMs += REPORT_EVERY_MS;
+      progress.print(`  waiting for ${waiting.map(({ spec }) => spec.name).join(', ')}`);
+    }
+  }
+
+  #change(edit: () => Promise<void> | void): Promise<void> {
+    const changing = this.#last.then(async () => {
+      await edit();
+      const running = [...this.#parts.values()].filter(({ isHeld }) => !isHeld);
+      await this.#supervisor.run(running.map(({ spec }) => spec));
+      this.deps.onChange();
+    });
+    this.#last = changing.catch(() => {});
+    return changing;
+  }
+
+  #start(part: Part): RunningProcess {
+    const start = ++part.starts;
+    let isOver = false;
+    const setState = (state: State): void => {
+      if (isOver || part.starts !== start || part.isHeld) return;
+      part.state = state;
+      this.deps.onChange();
+    };
+    setState(start === 1 ? 'starting' : 'restarting');
+    const running = this.deps.starter.start(part.spec, {
+      onLine: (line) => this.#note(part, line),
+      onReady() {
+        part.failures = 0;
+        setState('running');
+      },
+    });
+    void running.exited.then((cause) => {
+      part.failures++;
+      if (running.pid === undefined) part.lastLine = cause;
+      setState('restarting');
+      isOver = true;
+    });
+    return running;
+  }
+
+  #note(part: Part, line: string): void {
+    const { kind, name } = part.spec;
+    this.deps.logger.info({ part: name }, line);
+    const text = line.replace(ERROR_PREFIX, '');
+    const isRepeated = text === part.lastLine;
+    if (line.trim() !== '' && !line.startsWith('starting')) part.lastLine = text;
+    if (kind !== 'nats' && kind !== 'redis' && !isRepeated && !ROUTINE_LINE.test(line))
+      this.deps.progress.print(`${name}: ${text}`);
+  }
+}

@@ -1,0 +1,115 @@
+/** Runs NATS or Redis in a container, for a distributed cluster on a machine that lacks them. */
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import { PassThrough, Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import type { Engine } from '../../../node-agent/containers/docker/engine.js';
+import { FrameParser } from '../../../node-agent/containers/docker/frames.js';
+import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
+import { type TarEntry, tarArchive } from '../../../node-agent/containers/tar-archive.js';
+import type { EnginePart, PartEvents, PartFiles } from '../../distributed/part-events.js';
+import { SERVERS_IMAGE } from './node-image.js';
+
+export interface ServerCommand {
+  readonly name: string;
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly files: PartFiles;
+  /** It is published on the loopback address. */
+  readonly port: number;
+}
+
+const LABEL = 'io.troupe.server-of';
+/** Redis's is a volume. */
+const WORKING_DIRECTORY = '/srv';
+/** The engine closes the container's input when the supervisor exits, for whatever reason. */
+const UNTIL_INPUT_ENDS = 'exec 3<&0; { cat <&3 >/dev/null; kill 1; } & exec "$@"';
+
+const containerNameOf = (clusterId: string, server: string): string => `troupe-${server}-${clusterId}`;
+
+export const redisVolumeOf = (clusterId: string): string => containerNameOf(clusterId, 'redis');
+
+export function startServerContainer(
+  engine: Engine,
+  clusterId: string,
+  server: ServerCommand,
+  events: PartEvents,
+): EnginePart {
+  const container = engine.docker.getContainer(containerNameOf(clusterId, server.name));
+  const starting = start(engine, clusterId, server);
+  const signal = async (name: NodeJS.Signals): Promise<void> => {
+    await starting;
+    await engine.call(() => container.kill({ signal: name }));
+  };
+  return {
+    exited: starting.then((output) => followOutput(output, events)).catch((error: Error) => error.message),
+    kill: (name) => void signal(name).catch(() => {}), // It has exited already, or the engine has.
+    async reload({ files }) {
+      await starting;
+      await copyFiles(engine, container.id, files);
+      await signal('SIGHUP');
+    },
+  };
+}
+
+/** Idempotent. */
+export async function removeServerContainers(engine: Engine, clusterId: string, withData: boolean): Promise<void> {
+  for (const server of ['nats', 'redis']) await removeForcibly(engine, containerNameOf(clusterId, server));
+  if (withData) await engine.find((docker) => docker.getVolume(redisVolumeOf(clusterId)).remove());
+}
+
+/** Returns the connection to the server's input and output. */
+async function start(engine: Engine, clusterId: string, server: ServerCommand): Promise<Socket> {
+  const name = containerNameOf(clusterId, server.name);
+  const port = `${server.port}/tcp`;
+  const data = { Type: 'volume' as const, Source: redisVolumeOf(clusterId), Target: WORKING_DIRECTORY };
+  await removeForcibly(engine, name);
+  const container = await engine.call((docker) =>
+    docker.createContainer({
+      name,
+      Image: SERVERS_IMAGE,
+      Labels: { [LABEL]: clusterId },
+      Entrypoint: ['sh', '-c', UNTIL_INPUT_ENDS, 'sh', server.command, ...server.args],
+      WorkingDir: WORKING_DIRECTORY,
+      OpenStdin: true,
+      StdinOnce: true,
+      ExposedPorts: { [port]: {} },
+      HostConfig: {
+        PortBindings: { [port]: [{ HostIp: '127.0.0.1', HostPort: String(server.port) }] },
+        Mounts: server.name === 'redis' ? [data] : [],
+        CapDrop: ['ALL'],
+        LogConfig: { Type: 'none', Config: {} },
+      },
+    }),
+  );
+  await copyFiles(engine, name, server.files);
+  const streams = { stream: true, hijack: true, stdin: true, stdout: true, stderr: true };
+  const socket = (await engine.call(() => container.attach(streams))) as Socket;
+  socket.on('error', () => {});
+  await engine
+    .call(() => container.start(), 'start-failed')
+    .catch((error: unknown) => {
+      socket.destroy();
+      throw error;
+    });
+  return socket;
+}
+
+async function copyFiles(engine: Engine, container: string, files: PartFiles): Promise<void> {
+  const entries = Object.entries(files).map(
+    ([name, text]): TarEntry => ({ kind: 'file', name, content: Buffer.from(text), mode: 0o600 }),
+  );
+  const archive = Readable.from([tarArchive(entries)]);
+  await engine.call((docker) => docker.getContainer(container).putArchive(archive, { path: WORKING_DIRECTORY }));
+}
+
+async function followOutput(socket: Socket, { onLine }: PartEvents): Promise<string> {
+  const frames = new FrameParser();
+  const output = new PassThrough();
+  createInterface(output).on('line', onLine);
+  socket.on('data', (chunk: Buffer) => {
+    for (const { data } of frames.push(chunk)) output.write(data);
+  });
+  await finished(socket, { writable: false }).finally(() => socket.destroy());
+  return 'its container has stopped';
+}
