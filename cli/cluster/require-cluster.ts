@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { type ClusterFlags, type FoundCluster, findCluster, type Place } from '../../client/find-cluster.js';
 import { shellWord } from '../../schemas/text/shell-word.js';
+import { readLayout } from '../../server/distributed/layout.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
 import { stderr } from '../../server/process/terminal.js';
 import { adviseOnMissingCluster, describeCluster, withRunningClusters } from './describe-clusters.js';
@@ -49,6 +50,14 @@ export function refuseElsewhere(flags: ClusterFlags, places: readonly Place[]): 
   );
 }
 
+/** `lacks` continues the sentence, as in "has no backups". */
+export function assertNotDistributed(data: string, lacks: string): void {
+  if (!readLayout(data)) return;
+  throw new Error(
+    `the cluster in ${displayPath(data)} was created with --hosts, which is for trying and testing, and ${lacks}: use a cluster without that flag, or a fleet`,
+  );
+}
+
 /** For a command that applies only to a fleet. `instead` tells the user of `troupe up` what to do. */
 export function requireFleet(flags: ClusterFlags, instead?: string): void {
   if (findCluster({ data: flags.data, fleet: flags.fleet }, ['fleet'])?.fleet !== undefined) return;
@@ -57,7 +66,10 @@ export function requireFleet(flags: ClusterFlags, instead?: string): void {
     throw new Error(
       withRunningClusters(`no cluster found: this command needs a fleet, which \`${commandLine('init')}\` creates`),
     );
-  const convert = (data: string): string => `convert it with \`${commandLine('init', ['--from', displayPath(data)])}\``;
+  const convert = (data: string): string =>
+    readLayout(data)
+      ? `\`${commandLine('status')}\` lists this cluster's parts, and \`${commandLine('cluster')}\` adds and removes them`
+      : `convert it with \`${commandLine('init', ['--from', displayPath(data)])}\``;
   const fix = found.data === undefined ? 'run it on one of its machines' : (instead ?? convert(found.data));
   throw new Error(`found ${describeCluster(found)}, but this command needs a fleet on this machine: ${fix}`);
 }

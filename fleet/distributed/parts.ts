@@ -3,6 +3,7 @@ import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { PartReport } from '../../schemas/messages/supervisor.js';
 import type { Progress } from '../../server/process/progress.js';
+import { STARTING } from '../state/process-status.js';
 import { type RunningProcess, Supervisor } from '../supervisor/supervisor.js';
 import type { PartSpec } from './part-specs.js';
 import type { PartStarter } from './part-starter.js';
@@ -21,6 +22,8 @@ interface Part {
   spec: PartSpec;
   state: State;
   starts: number;
+  /** Until then, `untilRunning` reports its failures. */
+  hasRun: boolean;
   /** Exits since it was last ready. */
   failures: number;
   /** Explains a failure or a wait. */
@@ -45,14 +48,14 @@ export class Parts {
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly deps: PartsDependencies) {
-    const { starter, clock, progress } = deps;
+    const { starter, clock } = deps;
     this.#supervisor = new Supervisor({
       launcher: {
         start: ({ name }) => this.#start(this.#parts.get(name)!),
         writeFiles: (spec) => starter.writeFiles(spec as PartSpec),
       },
       clock,
-      print: (line) => progress.print(line),
+      print: (line) => this.#reportExit(line),
     });
   }
 
@@ -69,7 +72,7 @@ export class Parts {
   /** Makes these the only parts. Resolves when the others have stopped. */
   run(specs: readonly PartSpec[]): Promise<void> {
     return this.#change(() => {
-      const fresh = { state: 'starting', starts: 0, failures: 0, lastLine: '', isHeld: false } as const;
+      const fresh = { state: 'starting', starts: 0, hasRun: false, failures: 0, lastLine: '', isHeld: false } as const;
       const partOf = (spec: PartSpec): Part => Object.assign(this.#parts.get(spec.name) ?? { ...fresh }, { spec });
       this.#parts = new Map(specs.map((spec) => [spec.name, partOf(spec)]));
     });
@@ -130,6 +133,7 @@ export class Parts {
     const running = this.deps.starter.start(part.spec, {
       onLine: (line) => this.#note(part, line),
       onReady() {
+        part.hasRun = true;
         part.failures = 0;
         setState('running');
       },
@@ -148,8 +152,16 @@ export class Parts {
     this.deps.logger.info({ part: name }, line);
     const text = line.replace(ERROR_PREFIX, '');
     const isRepeated = text === part.lastLine;
-    if (line.trim() !== '' && !line.startsWith('starting')) part.lastLine = text;
-    if (kind !== 'nats' && kind !== 'redis' && !isRepeated && !ROUTINE_LINE.test(line))
+    if (/^\S/.test(line) && line !== STARTING) part.lastLine = text;
+    const isServer = kind === 'nats' || kind === 'redis';
+    const isFailedStart = text !== line && !part.hasRun;
+    if (!isServer && !isRepeated && !isFailedStart && !ROUTINE_LINE.test(line))
       this.deps.progress.print(`${name}: ${text}`);
+  }
+
+  /** The supervisor's lines begin with the part's name. */
+  #reportExit(line: string): void {
+    this.deps.logger.warn({}, line);
+    if (this.#parts.get(line.split(/[ :]/, 1)[0]!)?.hasRun) this.deps.progress.print(line);
   }
 }

@@ -11,6 +11,7 @@ import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js'
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { readLayout } from '../../server/distributed/layout.js';
 import { readContainerRecord } from '../../server/node/container/container-record.js';
 import { commandLine, dataFlag, displayPath } from '../../server/process/command-line.js';
 import { type PersistedMachine, readPersistedMachine } from '../../server/node/persisted-machine.js';
@@ -38,6 +39,10 @@ export interface OldCluster {
 /** Does not modify the directory. Throws one line if it does not contain a stopped cluster. */
 export async function withOldCluster<T>(dir: string, work: (old: OldCluster) => Promise<T>): Promise<T> {
   const file = path.join(dir, 'store', 'data.mdb');
+  if (readLayout(dir))
+    throw new Error(
+      `the cluster in ${displayPath(dir)} was created with --hosts, and cannot be converted: create a new cluster, and apply your manifests to it`,
+    );
   if (!existsSync(file))
     throw new Error(
       `${displayPath(dir)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,

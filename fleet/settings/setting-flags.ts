@@ -44,7 +44,7 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--nodes': oneNode,
   '--node-shapes': oneNode,
   '--exact-name': oneNode,
-  '--hosts': 'each control-plane node of a fleet chooses its number of hosts by its cores',
+  '--hosts': 'in a fleet, only a non-voting control-plane node has a number of hosts, which `troupe join` sets',
   '--bus': ownServers,
   '--bus-password-file': ownServers,
   '--bus-nkey-file': ownServers,

@@ -130,6 +130,10 @@ export function assertWritable(directory: string): void {
   }
 }
 
+/** Whether `troupe up` keeps a cluster's objects there, in LMDB or in its own Redis. */
+export const hasOwnStore = (directory: string): boolean =>
+  ['store', distributedDirectory].some((name) => existsSync(path.join(directory, name)));
+
 export function isDataDirectory(directory: string): boolean {
   return readdirSync(directory).some((name) => markerFiles.includes(name));
 }

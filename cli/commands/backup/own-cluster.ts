@@ -12,7 +12,7 @@ import { describeWrongRole, FLEET_FILE, localControlPlaneNode } from '../../../s
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { dataFlag } from '../../../server/process/command-line.js';
 import { describeCluster, withRunningClusters } from '../../cluster/describe-clusters.js';
-import { requireLocal } from '../../cluster/require-cluster.js';
+import { assertNotDistributed, requireLocal } from '../../cluster/require-cluster.js';
 
 export interface OwnClusterOptions {
   readonly fleet: string;
@@ -27,6 +27,7 @@ export const STORE_PLACES: readonly Place[] = ['fleet', 'workingDirectory'];
 
 /** Undefined unless this user can read the cluster's store on this machine. Throws on a worker. */
 export function toOwnCluster({ data, fleet: file }: FoundCluster): LocalCluster | undefined {
+  if (data !== undefined) assertNotDistributed(data, 'has no backups');
   if (data !== undefined) return hasEmbeddedStore(data) || hasSharedStore(data) ? { data } : undefined;
   const directory = file === undefined ? undefined : new FleetDirectory(file);
   if (!directory?.exists) return undefined;

@@ -5,6 +5,7 @@ import { type FoundCluster, findCluster, DATA_DIRECTORY, type Place } from '../.
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
+import { hasOwnStore } from '../../../server/node/data-directory.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { accessFindings } from './access.js';
@@ -14,6 +15,8 @@ import { dataPathFindings } from './data-path.js';
 import { modeFinding } from './files.js';
 import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
+import { readStatus } from '../../../fleet/distributed/status-file.js';
+import { partFindings } from './parts.js';
 import { requestAnonymously } from './anonymous-request.js';
 import { serverFindings } from './servers.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -53,6 +56,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
   const run = runningCluster(directory);
   assertRunning(directory, run !== undefined);
   const start = startCommandFormatter(directory, run?.flags ?? {});
+  const distributed = readStatus(directory);
   const client = await ClusterClient.connect({ data: directory }, MACHINE_CLIENT);
   try {
     const anonymous = await requestAnonymously(client, '/api/v1/secrets?limit=1');
@@ -63,7 +67,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...fileFindings(directory),
       ...dependencyFindings(runtimeProgramsOf(directory)),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
-      ...(await backupFindings(client)),
+      ...(distributed ? partFindings(distributed) : await backupFindings(client)),
       ...(await dataPathFindings(client)),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
@@ -82,7 +86,7 @@ function findDoctorsCluster(options: DoctorOptions, isDataPathOnly: boolean): Fo
 }
 
 /** These are persisted in the data directory, so a restart need not repeat them. */
-const persistedFlags = ['--api', '--runtime', '--nodes'];
+const persistedFlags = ['--api', '--runtime', '--hosts', '--nodes'];
 
 /** Returns a function that formats the cluster's start command with some flags added or replaced. */
 function startCommandFormatter(directory: string, flags: Flags): (...args: string[]) => string {
@@ -99,7 +103,7 @@ const separateProcessesNote =
 /** Throws if no cluster is running. A gateway's data directory, which has a kubeconfig but no store, is accepted. */
 function assertRunning(directory: string, runs: boolean): void {
   if (runs) return;
-  const isStopped = existsSync(path.join(directory, 'store'));
+  const isStopped = hasOwnStore(directory);
   if (!isStopped && existsSync(path.join(directory, 'admin.kubeconfig'))) return;
   const running = describeRunningClusters();
   throw new Error(

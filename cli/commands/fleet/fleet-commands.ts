@@ -47,14 +47,15 @@ export function addFleet(program: Command): void {
         ? printResult((await import('../../../fleet/install/init.js')).init(options))
         : printResult(initFrom(options.from, options)),
     );
-  withSettings(withSetupFlags(program.command('join').addOption(configOption())), ({ flag }) => isNodeSetting(flag))
+  const join = withSetupFlags(program.command('join').addOption(configOption()))
     .description('Join this machine to a cluster')
     .argument('<token>', 'Join token, printed by `troupe init` or `troupe machines token`')
     .option(
       '--hosts <count>',
       'Number of hosts on a non-voting control-plane node (default: one per CPU core)',
       integerUpTo(HOSTS_PER_MACHINE_MAX),
-    )
+    );
+  withSettings(join, ({ flag }) => isNodeSetting(flag))
     .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));
   withFleetFlag(program.command('run'))
     .description("Run this machine's processes in the foreground, as its systemd unit or container does")

@@ -1,5 +1,4 @@
 /** `troupe status`: lists the clusters running on this machine. */
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { FleetHealth } from '../../../schemas/fleet/fleet-health.js';
 import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
@@ -19,7 +18,7 @@ import { stdout } from '../../../server/process/terminal.js';
 import { FileAgentState } from '../../../node-agent/node/agent-state.js';
 import { agentDirectoryOf } from '../../../fleet/state/own-standing.js';
 import { readStatus } from '../../../fleet/distributed/status-file.js';
-import { distributedDirectory } from '../../../server/distributed/layout.js';
+import { hasOwnStore } from '../../../server/node/data-directory.js';
 import { describeParts, type DistributedParts } from './distributed-parts.js';
 import { describePausedPods, type PausedPod, readPausedPods } from './paused-pods.js';
 import { readExclusion } from '../../../fleet/state/exclusion.js';
@@ -158,7 +157,7 @@ const pausedPodsIn = (agentDirectory: string): Promise<PausedPod[] | undefined> 
 function describeNoCluster(wanted: string | undefined): string {
   const directory = wanted ?? likelyDirectory();
   const where = wanted === undefined ? 'on this machine' : `in ${displayPath(wanted)}`;
-  const isStopped = ['store', distributedDirectory].some((name) => existsSync(path.join(directory, name)));
+  const isStopped = hasOwnStore(directory);
   const start = commandLine('up', dataFlag(directory));
   return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(directory)} is stopped; start it with: ${start}` : ''}`;
 }

@@ -1,5 +1,5 @@
 /** `troupe up --detach`: starts the cluster in a background process, and exits once it is ready. */
-import { closeSync, constants, existsSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import path from 'node:path';
 import { startProgram } from '../../../runtime/programs/start-program.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
@@ -20,19 +20,22 @@ export async function startDetached(
 ): Promise<void> {
   const isNew = createDataDirectory(dataDirectory);
   const log = path.join(dataDirectory, logName);
+  // Append mode lets the file be truncated for rotation while the process writes to it.
+  const output = openSync(log, constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
   let shown = 0;
   // What follows the announcement is held back, because its dashboard line is replaced.
   const following = setInterval(() => {
-    const [early = ''] = readLog(log).split(/^Troupe is (?:ready|already running)/m, 1);
+    const [early = ''] = readLog(output).split(/^Troupe is (?:ready|already running)/m, 1);
     const end = Math.max(shown, early.lastIndexOf('\n') + 1);
     stderr.write(early.slice(shown, end));
     shown = end;
   }, PROGRESS_POLL_MS);
-  const code = await spawnUntilReady(log, flags).finally(() => clearInterval(following));
-  const output = readLog(log).slice(shown);
+  const code = await spawnUntilReady(output, flags).finally(() => clearInterval(following));
+  const rest = readLog(output).slice(shown);
+  closeSync(output);
   // The child writes to a log, so it has printed no login link.
   const dashboard = await describeDashboard(runningCluster(dataDirectory)?.dashboardUrl, dataDirectory);
-  stderr.write(output.replace(/(?<=^ {2}Dashboard +)\S.*/m, () => dashboard));
+  stderr.write(rest.replace(/(?<=^ {2}Dashboard +)\S.*/m, () => dashboard));
   if (code !== undefined) {
     process.exitCode = code;
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
@@ -44,15 +47,17 @@ export async function startDetached(
   );
 }
 
-const readLog = (log: string): string => (existsSync(log) ? readFileSync(log, 'utf8') : '');
+/** Reads by the descriptor, because a failed first start deletes its data directory. */
+function readLog(log: number): string {
+  const bytes = Buffer.alloc(fstatSync(log).size);
+  return bytes.toString('utf8', 0, readSync(log, bytes, 0, bytes.length, 0));
+}
 
 /**
  * Resolves with undefined once the child is ready, or with its exit code if it exits first. The child gets its own
  * session, so it outlives the terminal.
  */
-function spawnUntilReady(log: string, flags: readonly string[]): Promise<number | undefined> {
-  // Append mode lets the file be truncated for rotation while the process writes to it.
-  const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
+function spawnUntilReady(output: number, flags: readonly string[]): Promise<number | undefined> {
   const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d' && word !== '--');
   // The configuration file may set `detach` too.
   line.push('--no-detach', ...flags);
@@ -60,7 +65,6 @@ function spawnUntilReady(log: string, flags: readonly string[]): Promise<number 
     detached: true,
     stdio: ['ignore', output, output, 'ipc'],
   });
-  closeSync(output);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => child.kill(signal));
   let polling: NodeJS.Timeout | undefined;
   return new Promise<number | undefined>((resolve, reject) => {
@@ -68,7 +72,7 @@ function spawnUntilReady(log: string, flags: readonly string[]): Promise<number 
     child.once('exit', (code) => resolve(code ?? 1));
     child.once('message', () => resolve(undefined));
     // A child that its watchdog restarts loses the channel.
-    polling = setInterval(() => isReadyAfterRestart(readLog(log)) && resolve(undefined), PROGRESS_POLL_MS);
+    polling = setInterval(() => isReadyAfterRestart(readLog(output)) && resolve(undefined), PROGRESS_POLL_MS);
   }).finally(() => {
     clearInterval(polling);
     if (child.connected) child.disconnect();
