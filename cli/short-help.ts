@@ -33,6 +33,7 @@ the ingress proxy, users, certificates, edge sites, federation and manual instal
 
 const OF_PROCESS = 'config cluster name data bus bus-nkey-file ca-file';
 const OF_CONTROL_PLANE = `${OF_PROCESS} store store-password-file store-ca-file`;
+const OF_PODS = 'namespace selector node one';
 const OF_COMPOSE_FILES = 'file project-name env-file profile namespace';
 
 /** The flags of each command that has more than a dozen. Those that select the cluster are always shown. */
@@ -53,6 +54,10 @@ const USUAL_FLAGS: Readonly<Record<string, string>> = {
   'stack deploy': `${OF_COMPOSE_FILES} detach dry-run force-recreate pull`,
   'stack run': `${OF_COMPOSE_FILES} env user entrypoint no-deps`,
   logs: 'selector namespace all-namespaces container since grep tail follow system',
+  'chaos kill': `bus ${OF_PODS}`,
+  'chaos isolate': `${OF_PODS} for`,
+  'chaos drop-packets': `${OF_PODS} rate for`,
+  'chaos freeze': `${OF_PODS} for`,
   'chaos delay': 'bus rate for by',
   'chaos run': 'bus plan seed output',
   host: OF_CONTROL_PLANE,

@@ -5,15 +5,15 @@ load:
   writesPerSecond: 20
 steps:
   - after: 5s
-    do: kill shard configmaps#*
+    do: kill shard 'configmaps#*'
   - after: 5s
-    do: kill actor *-controller
+    do: kill actor '*-controller'
   - after: 5s
-    do: drop changes.> --rate 0.2 --for 10s
+    do: drop 'changes.>' --rate 0.2 --for 10s
   - after: 12s
-    do: delay ask.> --rate 0.3 --by 100ms --for 5s
+    do: delay 'ask.>' --rate 0.3 --by 100ms --for 5s
   - after: 8s
-    do: pause host * --for 5s
+    do: pause host '*' --for 5s
 rates:
   - every: 20s
-    do: kill shard pods#*
+    do: kill shard 'pods#*'

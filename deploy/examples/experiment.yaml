@@ -1,6 +1,6 @@
 # A chaos experiment for the demo application. It works on any cluster. See docs/chaos/experiments.md.
 #   troupe up --demo --detach
-#   troupe chaos run --plan deploy/examples/experiment.yaml
+#   troupe chaos run deploy/examples/experiment.yaml
 name: hello survives the loss of a pod, its scheduler and its controller
 namespace: default
 steadyState:
@@ -13,6 +13,6 @@ steps:
   - after: 1s
     do: kill actor auctioneer/main
   - do: kill actor replicaset-controller
-  - do: kill pod app=hello
+  - do: kill deployment/hello --one
   - after: 5s
-    do: kill actor node-link/*
+    do: kill actor 'node-link/*'

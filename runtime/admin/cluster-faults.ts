@@ -1,23 +1,28 @@
 /** Resolves a fault's selector and sends the fault to the target processes. Expected failures are StatusErrors. */
 import { AskTimeoutError, NoResponderError } from '../../bus/bus.js';
-import type { ClusterFault, FaultResult } from '../../schemas/chaos/faults-api.js';
+import type { ClusterFault, FaultResult, FaultStatus, PauseTarget } from '../../schemas/chaos/faults-api.js';
 import { ServiceUnavailableError, StatusError, TimeoutError } from '../../schemas/errors.js';
 import type { HostReport, RunningActorReport, TypeReport } from '../../schemas/messages/admin.js';
 import type { AgentRelay, BusFault, ChaosResult, ProcessReport } from '../../schemas/messages/chaos.js';
 import type { Random } from '../process/random.js';
 import type { FaultChannel } from './fault-channel.js';
 import type { HostQueries } from './host-queries.js';
-import { isGlob, pick } from './selector.js';
+import { isGlob, pick, pickOrOnly } from './selector.js';
+import { SupervisedFaults } from './supervised-faults.js';
 
 type Chooser = Pick<Random, 'next'>;
 
 const agentConcurrency = 64;
 
 export class ClusterFaults {
+  readonly #supervised: SupervisedFaults;
+
   constructor(
     private readonly queries: Pick<HostQueries, 'hosts'>,
     private readonly channel: FaultChannel,
-  ) {}
+  ) {
+    this.#supervised = new SupervisedFaults(channel);
+  }
 
   /** Returns the hosts and gateways that accept faults. Throws if there are none. */
   async processes(): Promise<readonly ProcessReport[]> {
@@ -26,23 +31,50 @@ export class ClusterFaults {
     return found;
   }
 
-  /** Like `processes`, with the agents. */
-  async status(): Promise<ProcessReport[]> {
-    return [...(await this.processes()), ...(await this.#agents()).values()];
+  /** Like `processes`, with the agents and the supervisor. */
+  async status(): Promise<FaultStatus> {
+    const [processes, supervisor] = await Promise.all([this.processes(), this.#supervised.describe()]);
+    return { processes: [...processes, ...(await this.#agents()).values()], supervisor };
   }
 
-  /** Injects one fault. Throws if nothing matches the selector, or the target is the last host or gateway. */
+  /**
+   * Injects one fault. Throws if nothing matches the selector, or the target is the last host or gateway and no
+   * supervisor would restart it.
+   */
   async inject(fault: ClusterFault, random: Chooser): Promise<FaultResult> {
     if (fault.kind === 'bus') return this.#busFault(fault.fault);
+    if (fault.kind === 'outage') return this.#supervised.beginOutage(fault, random);
     const { what, select } = fault;
-    if (what === 'actor') return this.#killActor(select, random);
+    if (fault.kind === 'pause') return this.#signal(fault.what, select, random, 'pause', { forMs: fault.forMs });
+    if (what === 'actor') return this.#killActor(select!, random);
+    if (what === 'shard') return this.#killShard(await this.processes(), select!, random);
+    return (
+      (await this.#supervised.kill(fault, random)) ?? this.#signal(what as PauseTarget, select, random, 'kill', {})
+    );
+  }
+
+  /** Ends the supervisor's faults, and the bus faults in all processes. Throws if no process accepts faults. */
+  async clear(): Promise<string[]> {
+    // An agent that is cut off would miss the request.
+    const ofSupervisor = await this.#supervised.clear().catch((error: Error) => error);
+    const messages = await this.#sendToAll('calm', {});
+    if (ofSupervisor instanceof Error) throw ofSupervisor;
+    if (messages.length + ofSupervisor.length === 0) throw this.#refusal();
+    return [...messages, ...ofSupervisor];
+  }
+
+  /** Makes a process kill or pause itself. */
+  async #signal(
+    what: PauseTarget,
+    select: string | undefined,
+    random: Chooser,
+    method: 'kill' | 'pause',
+    message: unknown,
+  ): Promise<FaultResult> {
     const processes = await this.processes();
-    if (what === 'shard') return this.#killShard(processes, select, random);
-    const [method, message] =
-      fault.kind === 'kill' ? ['kill' as const, {}] : ['pause' as const, { forMs: fault.forMs }];
     if (what === 'agent') return this.#sendToAgent(select, random, method, message);
     const available = processes.filter(({ role }) => role === what).map(({ name }) => name);
-    const name = pick(available, select, what, random);
+    const name = pickOrOnly(available, select, what, random);
     // The cluster could not be observed without the last one.
     if (available.length < 2)
       throw new StatusError(
@@ -52,13 +84,6 @@ export class ClusterFaults {
       );
     const done = await explained(`${what} ${name}`, this.channel.send<ChaosResult>(what, name, method, message));
     return { target: what, name, messages: [done.what] };
-  }
-
-  /** Clears the bus faults in all processes. Throws if none accepts faults. */
-  async clear(): Promise<string[]> {
-    const messages = await this.#sendToAll('calm', {});
-    if (messages.length === 0) throw this.#refusal();
-    return messages;
   }
 
   #refusal(): StatusError {
@@ -105,15 +130,15 @@ export class ClusterFaults {
   }
 
   async #sendToAgent(
-    select: string,
+    select: string | undefined,
     random: Chooser,
     method: 'kill' | 'pause',
     message: unknown,
   ): Promise<FaultResult> {
     const agents = await this.#agents();
     const names = [...agents].flatMap(([node, { name }]) => (name === node ? [node] : [name, node]));
-    const candidates = isGlob(select) ? [...agents.keys()] : [...names, ...(await this.#nodes())];
-    const chosen = pick(candidates, select, 'agent', random);
+    const candidates = isGlob(select ?? '*') ? [...agents.keys()] : [...names, ...(await this.#nodes())];
+    const chosen = pickOrOnly(candidates, select, 'agent', random);
     const node = [...agents].find(([, { name }]) => name === chosen)?.[0] ?? chosen;
     const done = await this.#relay<ChaosResult>(node, method, message);
     return { target: 'agent', name: chosen, messages: [done.what] };

@@ -3,13 +3,16 @@ import {
   apiChaosHostSubject,
   apiChaosRelaySubject,
   apiChaosSubject,
+  apiChaosSupervisorSubject,
   chaosAgentsSubject,
   chaosProcessSubject,
   chaosSubject,
 } from '../../bus/subjects.js';
 import { NoResponderError } from '../../bus/bus.js';
+import { ONLY_ACTORS_REFUSAL } from '../../schemas/chaos/faults-api.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { AgentRelay, ChaosResult, GatewayRelay } from '../../schemas/messages/chaos.js';
+import type { SupervisorProtocol } from '../../schemas/messages/supervisor.js';
 import type { AdminRequests } from './admin-requests.js';
 import type { HostQueries } from './host-queries.js';
 
@@ -21,6 +24,8 @@ export interface FaultChannel {
   broadcast<T>(method: string, message: unknown): Promise<T[]>;
   send<T>(role: 'host' | 'gateway', name: string, method: string, message: unknown): Promise<T>;
   sendToAgent<T>(relay: AgentRelay): Promise<T>;
+  /** Absent for an operator, whose NATS key may not publish on the supervisor's subject. */
+  sendToSupervisor?<T>(method: keyof SupervisorProtocol, message: unknown): Promise<T>;
   /** Returns each host's result. Absent if killing an actor is a fault like any other, which needs `--allow-chaos`. */
   killActor?(address: string): Promise<ChaosResult[]>;
 }
@@ -28,6 +33,8 @@ export interface FaultChannel {
 /** How long to collect replies to a broadcast, since the number of processes is unknown. */
 const listenMs = 1_000;
 const timeoutMs = 3_000;
+/** The supervisor replies when it has stopped, started or reconnected a node's container. */
+const supervisorTimeoutMs = 25_000;
 const processesMax = 10_000;
 
 /** For an operator, whose NATS key may publish on the chaos subjects. */
@@ -44,8 +51,7 @@ export function gatewayChannel(requests: AdminRequests, hosts: HostQueries): Fau
   const toGateways = <T>(relay: GatewayRelay): Promise<T[]> =>
     requests.ask<T[]>(apiChaosRelaySubject, 'gateways', relay, timeoutMs);
   return {
-    refusal:
-      'this cluster accepts only killed actors: other faults need a multi-process cluster that was created with --allow-chaos',
+    refusal: ONLY_ACTORS_REFUSAL,
     async broadcast<T>(method: string, message: unknown): Promise<T[]> {
       const [ofHosts, ofGateways] = await Promise.all([
         requests.gather<T>(apiChaosSubject, method, message, processesMax, listenMs),
@@ -61,6 +67,8 @@ export function gatewayChannel(requests: AdminRequests, hosts: HostQueries): Fau
       return answer;
     },
     sendToAgent: (relay) => requests.ask(apiChaosRelaySubject, 'agent', relay, timeoutMs),
+    sendToSupervisor: (method, message) =>
+      requests.ask(apiChaosSupervisorSubject, method, message, method === 'describe' ? timeoutMs : supervisorTimeoutMs),
     async killActor(address: string): Promise<ChaosResult[]> {
       const { kind, state, isLiving } = await hosts.actor(address);
       if (state === 'absent') throw new StatusError(404, 'NotFound', `cannot kill ${address}: there is no such object`);

@@ -12,6 +12,17 @@ export function pick(candidates: readonly string[], select: string, what: string
   throw new StatusError(404, 'NotFound', `no ${what} matches ${select}: ${availableText}`);
 }
 
+/** Like `pick`. Without a selector, it returns the only candidate, and throws a 409 StatusError if there are several. */
+export function pickOrOnly(
+  candidates: readonly string[],
+  select: string | undefined,
+  what: string,
+  random: { next(): number },
+): string {
+  if (select !== undefined || candidates.length < 2) return pick(candidates, select ?? '*', what, random);
+  throw new StatusError(409, 'Conflict', `name the ${what}: choose from ${shown(candidates)}, or '*' for a random one`);
+}
+
 /** Takes linear time. A regular expression would backtrack on a pattern with many wildcards. */
 export function matches(select: string, name: string): boolean {
   const [first = '', ...others] = select.split('*');

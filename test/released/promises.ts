@@ -35,8 +35,8 @@ export function commandFacts(line: string): string[] {
       ...values.map((value) => `default ${value}`),
     ];
   });
-  // An optional argument may still be given, and a last optional list may be left out.
-  const forms = [usage, usage.replace(/ \[\w+\.{3}]$/, '')];
+  // An optional argument may still be given, and a last optional one may be left out.
+  const forms = [usage, usage.replace(/ \[(?!options)[\w.]+]$/, '')];
   const given = forms.map((form) => form.replaceAll(/\[(?!options)([\w.]+)]/g, '<$1>'));
   return [...new Set([...forms, ...given]), ...facts.map((fact) => `${usage}: ${fact}`)];
 }

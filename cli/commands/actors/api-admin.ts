@@ -9,7 +9,6 @@ import {
   toFaultRequest,
 } from '../../../schemas/chaos/faults-api.js';
 import type { OwnedActorReport } from '../../../schemas/messages/admin.js';
-import type { ProcessReport } from '../../../schemas/messages/chaos.js';
 import { explainOldServer } from '../../output/old-server.js';
 import type { ClusterAdmin } from './cluster-admin.js';
 
@@ -41,8 +40,8 @@ export class ApiAdmin implements ClusterAdmin {
     return this.client.json<FaultResult>('POST', faultsPath, { body }).catch(explainChaos);
   }
 
-  async processes(): Promise<readonly ProcessReport[]> {
-    return (await this.client.get<FaultStatus>(faultsPath).catch(explainChaos)).processes;
+  status(): Promise<FaultStatus> {
+    return this.client.get<FaultStatus>(faultsPath).catch(explainChaos);
   }
 
   async clear(): Promise<readonly string[]> {

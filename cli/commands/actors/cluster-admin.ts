@@ -1,9 +1,8 @@
 /** The connection through which `troupe actors` and `troupe chaos` reach a cluster: its API, or with `--bus` NATS. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HostsSnapshot } from '../../../schemas/chaos/actors-api.js';
-import type { ClusterFault, FaultResult } from '../../../schemas/chaos/faults-api.js';
+import type { ClusterFault, FaultResult, FaultStatus } from '../../../schemas/chaos/faults-api.js';
 import type { OwnedActorReport } from '../../../schemas/messages/admin.js';
-import type { ProcessReport } from '../../../schemas/messages/chaos.js';
 import type { ClusterOptions } from '../../../server/cluster/settings.js';
 import { stdout } from '../../../server/process/terminal.js';
 
@@ -17,9 +16,9 @@ export interface ClusterAdmin {
   hosts(budgetMs?: number): Promise<HostsSnapshot>;
   actor(address: string): Promise<OwnedActorReport>;
   inject(fault: ClusterFault, random: { next(): number }): Promise<FaultResult>;
-  /** The processes that accept faults. Rejects if there are none. */
-  processes(): Promise<readonly ProcessReport[]>;
-  /** Stops all bus faults, and returns what each process did. */
+  /** The processes that accept faults, and the supervisor. Rejects if there are none. */
+  status(): Promise<FaultStatus>;
+  /** Stops the bus faults and those of the supervisor, and returns what each process did. */
   clear(): Promise<readonly string[]>;
   close(): Promise<void>;
 }

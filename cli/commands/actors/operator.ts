@@ -9,9 +9,8 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { SystemTurn } from '../../../runtime/process/turn.js';
 import type { HostsSnapshot } from '../../../schemas/chaos/actors-api.js';
-import type { ClusterFault, FaultResult } from '../../../schemas/chaos/faults-api.js';
+import type { ClusterFault, FaultResult, FaultStatus } from '../../../schemas/chaos/faults-api.js';
 import type { OwnedActorReport } from '../../../schemas/messages/admin.js';
-import type { ProcessReport } from '../../../schemas/messages/chaos.js';
 import { busSettings, type ClusterOptions } from '../../../server/cluster/settings.js';
 
 export class Operator {
@@ -48,7 +47,7 @@ export class Operator {
     return this.#faults.inject(fault, random);
   }
 
-  processes(): Promise<readonly ProcessReport[]> {
+  status(): Promise<FaultStatus> {
     return this.#faults.status();
   }
 

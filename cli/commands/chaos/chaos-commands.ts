@@ -3,7 +3,9 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js';
+import { type FaultFlag, type FaultSyntax, faultTable, type FaultVerb, faultVerbs } from './fault-table.js';
 import { addRehearse } from './rehearse/rehearse-commands.js';
+import { acceptValue } from './step-words.js';
 
 export function addChaos(program: Command): void {
   const chaos = program
@@ -12,68 +14,67 @@ export function addChaos(program: Command): void {
     .description('Kill actors and pods, inject other faults, and run chaos experiments')
     .addHelpText(
       'after',
-      `\nPods and actors can be killed in any cluster.\nOther faults need one that was created with --allow-chaos.\n${examples(
+      `\nFaults in pods and kills of actors work in any cluster. The others need one that was\ncreated with --allow-chaos, or with \`troupe up --hosts N\`.\nA step of an experiment is the text of a fault's command.\n${examples(
         'chaos',
         [
           'rehearse weakest',
           'kill actor auctioneer/main',
-          'kill pod app=hello',
-          `run --plan ${exampleDisplayPath('experiment.yaml')}`,
-          "kill shard 'pods#*'",
+          'kill pod -l app=hello',
+          'isolate deployment/hello --one --for 30s',
+          `run ${exampleDisplayPath('experiment.yaml')}`,
+          'power-off node/node-1 --for 30s',
           'drop changes.pods --rate 0.2 --for 30s --bus nats://127.0.0.1:4222',
         ],
       )}`,
     );
   addRehearse(chaos, parseSeed);
-  withOperatorFlags(chaos.command('kill'))
-    .description("Kill a pod or an actor, revoke a shard's ownership, or kill a process with SIGKILL")
-    .argument('<what>', 'One of pod, actor, shard, host, gateway or agent')
-    .argument('<selector>', 'Name or address; with a * wildcard, or labels for pods, one match is picked at random')
-    .action(async (what, selector, options) => {
-      const [{ parseKill }, { act }] = [await import('./actions.js'), await import('./main.js')];
-      await act(parseKill(what, selector), options);
-    });
-  withOperatorFlags(chaos.command('pause'))
-    .description('Pause a process with SIGSTOP for a given time')
-    .argument('<what>', 'One of host, gateway or agent')
-    .argument('<selector>', 'Process name; with a * wildcard, one match is picked at random')
-    .requiredOption('--for <duration>', 'Length of the pause, e.g. 10s or 2m')
-    .action(async (what, selector, options) => {
-      const [{ parsePause }, { act }] = [await import('./actions.js'), await import('./main.js')];
-      await act(parsePause(what, selector, options.for), options);
-    });
-  for (const effect of ['drop', 'delay', 'duplicate'] as const) addBusFault(chaos, effect);
+  for (const verb of faultVerbs) addFault(chaos, verb);
   withOperatorFlags(chaos.command('run'))
     .description('Run an experiment or a fault plan, check the steady state and invariants, and print a report')
-    .requiredOption('--plan <file>', 'YAML file with faults and steady-state checks (see docs/chaos/experiments.md)')
+    .argument('[file]', 'YAML file with faults and steady-state checks (see docs/chaos/experiments.md)')
+    .option('--plan <file>', 'The same as the argument')
     .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", parseSeed)
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',
       '\nExits with code 0 if the run passed, 1 if it failed, 2 if the steady state did not hold\nbefore the first fault, and 130 if an experiment was interrupted.\n',
     )
-    .action(async (options) => (await import('./run.js')).run(options));
+    .action(async (file, options) => (await import('./run.js')).run(file, options));
   withOperatorFlags(chaos.command('calm').alias('stop'))
-    .description('Stop all active bus faults')
-    .action(async (options) => (await import('./main.js')).calm(options));
+    .description('End the active faults of pods, nodes, sites and messages')
+    .option('-n, --namespace <name>', "End only the faults in this namespace's pods")
+    .action(async (options) => (await import('./active-faults.js')).calm(options));
   withOperatorFlags(chaos.command('status'))
-    .description('List the processes that accept faults, and the active faults')
-    .action(async (options) => (await import('./main.js')).status(options));
+    .description('List the active faults, and the processes that accept faults')
+    .option('-n, --namespace <name>', "List only the faults in this namespace's pods")
+    .action(async (options) => (await import('./active-faults.js')).status(options));
 }
 
-function addBusFault(chaos: Command, effect: 'drop' | 'delay' | 'duplicate'): void {
-  const verbs = { drop: 'Drop', delay: 'Delay', duplicate: 'Duplicate' };
-  const command = withOperatorFlags(chaos.command(effect))
-    .description(`${verbs[effect]} messages on a bus subject, in every process`)
-    .argument('<subject>', 'NATS subject, e.g. ask.pods.3, ask.>, changes.pods, heads, hosts, up.*.ask or >')
-    .option('--rate <rate>', 'Fraction of messages affected, from 0 to 1', '1')
-    .requiredOption('--for <duration>', 'Length of the fault, e.g. 10s or 2m');
-  if (effect === 'delay')
-    command.option('--by <duration>', 'Maximum delay; each message is delayed by a random time up to this', '200ms');
-  command.action(async (subject, options) => {
-    const [{ parseBusFault }, { act }] = [await import('./actions.js'), await import('./main.js')];
-    await act(parseBusFault(effect, subject, options), options);
+function addFault(chaos: Command, verb: FaultVerb): void {
+  const syntax: FaultSyntax = faultTable[verb];
+  const command = withOperatorFlags(chaos.command(verb)).description(syntax.help);
+  for (const [usage, help] of syntax.words) command.argument(usage, help);
+  for (const flag of syntax.flags) addFlag(command, flag);
+  command.addHelpText(
+    'after',
+    examples(
+      'chaos',
+      syntax.examples.map((example) => `${verb} ${example}`),
+    ),
+  );
+  command.action(async () => {
+    const flags = Object.fromEntries(syntax.flags.map(({ name }) => [name, command.getOptionValue(name)?.toString()]));
+    await (await import('./main.js')).act({ verb, words: command.args, flags }, command.opts());
   });
+}
+
+function addFlag(command: Command, flag: FaultFlag): void {
+  const { name, short, value, help, byDefault } = flag;
+  const names = short ? `-${short}, --${name}` : `--${name}`;
+  // Commander keeps the `=` of `-n=shop`, which kubectl drops.
+  const accept = (text: string, earlier?: string) => acceptValue(flag, short ? text.replace(/^=/, '') : text, earlier);
+  if (!value) command.option(names, help);
+  else command.option(`${names} <${value}>`, help, accept, byDefault);
 }
 
 function parseSeed(text: string): number {

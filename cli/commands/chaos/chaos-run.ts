@@ -1,29 +1,31 @@
 /** One run of a plan: it checks the steady state, injects the faults on schedule, stops them and awaits recovery. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { ServerError } from '../../../client/cluster-client.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
-import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
+import {
+  type FaultResult,
+  type FaultStatus,
+  isServer,
+  NO_SUPERVISOR_REFUSAL,
+  ONLY_ACTORS_REFUSAL,
+} from '../../../schemas/chaos/faults-api.js';
 import { durationText } from '../../../server/process/durations.js';
 import { SeededRandom } from '../../../server/process/seeded-random.js';
-import type { ClusterAdmin } from '../actors/cluster-admin.js';
-import { type Action, actionDurationMs, actionText, isPodKill, needsAllowChaos, targetsPods } from './actions.js';
+import { type Action, actionDurationMs, actionText, needsAllowChaos, needsSupervisor, targetsPods } from './actions.js';
+import type { ApiOutage } from './api-outage.js';
+import { ChaosError } from './chaos-error.js';
 import { ClusterObserver } from './cluster-observer.js';
-import { killPod } from './kill-pod.js';
+import type { DownNodes } from './down-nodes.js';
+import { type FaultTargets, injectAction } from './inject-action.js';
 import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
-import type { PodFaults } from './pod-faults.js';
 import { type Check, type FaultRecord, judgeExperiment, type RunReport } from './report.js';
 import { type Probe, SteadyStateMonitor } from './steady-state/monitor.js';
 
-export interface RunDependencies {
-  readonly admin: ClusterAdmin;
+export interface RunDependencies extends FaultTargets {
   /** Over NATS, killing an actor needs `--allow-chaos` too. */
   readonly isOverNats: boolean;
-  /** Present if the plan has a steady state or targets pods, and if a load can be generated. */
-  readonly client: ClusterClient | undefined;
-  /** Present with `client`. */
-  readonly podFaults: PodFaults | undefined;
-  /** The namespace of the pods to kill. */
-  readonly namespace: string;
+  readonly outage: ApiOutage;
+  readonly downNodes: DownNodes;
   /** Present for an experiment. */
   readonly probes: readonly Probe[] | undefined;
   readonly print: (line: string) => void;
@@ -46,7 +48,9 @@ export class ChaosRun {
   readonly #stop: AbortSignal;
   /** By index in `#done`: since when the cluster must be healthy for the fault to count as recovered. */
   readonly #recovering = new Map<number, number>();
-  #hasBusFaults = false;
+  /** Undefined if the plan's faults work in any cluster. */
+  #status: FaultStatus | undefined;
+  #hasFaultsToClear = false;
   #pausedUntilMs = 0;
   /** Undefined before the fault phase. */
   #startedMs: number | undefined;
@@ -78,7 +82,7 @@ export class ChaosRun {
 
   async #runPhases(): Promise<RunReport> {
     const { plan, seed, deps } = this;
-    if (deps.isOverNats || actionsOf(plan).some(needsAllowChaos)) await deps.admin.processes();
+    await this.#checkCluster();
     const schedule = buildSchedule(plan, this.#random);
     const whole = durationText(Math.round(plan.forMs / 1_000) * 1_000);
     const faults = `${schedule.length} ${schedule.length === 1 ? 'fault' : 'faults'} in ${whole}`;
@@ -95,9 +99,22 @@ export class ChaosRun {
     return this.#report(lastedMs);
   }
 
+  async #checkCluster(): Promise<void> {
+    const actions = actionsOf(this.plan);
+    if (!this.deps.isOverNats && !actions.some(needsAllowChaos)) return;
+    const supervised = actions.find(needsSupervisor);
+    this.#status = await this.deps.admin.status().catch((error: Error) => {
+      if (supervised && error.message.endsWith(ONLY_ACTORS_REFUSAL)) return undefined;
+      throw error;
+    });
+    if (supervised && !this.#status?.supervisor)
+      throw new ChaosError(`${actionText(supervised)}: ${NO_SUPERVISOR_REFUSAL}`);
+  }
+
   async #followPlan(schedule: readonly ScheduledFault[]): Promise<void> {
     for (const planned of schedule) {
       await this.#waitUntil(planned.atMs);
+      await this.deps.outage.ended();
       if (this.#stop.aborted) return;
       await this.#inject(planned);
     }
@@ -106,16 +123,16 @@ export class ChaosRun {
 
   async #inject({ action, isStep }: ScheduledFault): Promise<void> {
     const [atMs, text, isBus] = [this.#sinceStart(), actionText(action), action.kind === 'bus'];
-    this.#hasBusFaults ||= isBus; // Even a failed request may have reached some processes.
+    this.#hasFaultsToClear ||= isBus || action.kind === 'outage'; // Even a failed request may have had an effect.
     try {
       const { target, name, messages } = await this.#send(action);
-      if (target === 'host') this.#observer?.faultedHosts.add(name);
+      this.#expectEffects(action, target, name);
       if (action.kind === 'pause')
         this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#sinceStart() + action.forMs);
       this.#done.push({ atMs, action: text, struck: isBus ? `${messages.length} processes` : `${target} ${name}` });
       this.#recovering.set(
         this.#done.length - 1,
-        isBus || action.kind === 'pod' ? actionDurationMs(action) + performance.now() : performance.now() + effectMs,
+        performance.now() + (action.kind === 'kill' || action.kind === 'pause' ? effectMs : actionDurationMs(action)),
       );
       this.#log(isBus ? `${text}, in ${messages.length} processes` : `${text}: ${messages.join('; ')}`);
     } catch (error) {
@@ -131,13 +148,20 @@ export class ChaosRun {
   }
 
   #send(action: Action): Promise<FaultResult> {
-    const { admin, client, namespace, podFaults } = this.deps;
-    if (action.kind === 'pod')
-      return podFaults!.inject(action, this.#random, (why) =>
-        this.#failPodFault(`"${actionText(action)}" may not have lasted as planned: ${why}`),
-      );
-    if (isPodKill(action)) return killPod(client!, namespace, action.select, this.#random);
-    return admin.inject(action, this.#random);
+    return injectAction(action, this.deps, this.#random, (why) =>
+      this.#failPodFault(`"${actionText(action)}" may not have lasted as planned: ${why}`),
+    );
+  }
+
+  /** Tells the checks what the fault itself causes. */
+  #expectEffects(action: Action, target: string, name: string): void {
+    if (target === 'host') this.#observer?.faultedHosts.add(name);
+    if (action.kind === 'outage') this.deps.downNodes.add(action, name);
+    const parts = this.#status?.supervisor?.parts;
+    if (action.kind !== 'kill' || !parts) return;
+    this.deps.outage.expectAfterKill(target);
+    if (isServer(target))
+      for (const part of parts) if (part.kind === 'host') this.#observer?.faultedHosts.add(part.name);
   }
 
   #failPodFault(detail: string): void {
@@ -156,14 +180,16 @@ export class ChaosRun {
     }
   }
 
-  /** Ends bus and pod faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
+  /** Ends the timed faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
   async #recover(): Promise<void> {
-    const { admin, podFaults, print } = this.deps;
-    if (this.#hasBusFaults || podFaults?.isActive) {
+    const { admin, podFaults, outage, downNodes, print } = this.deps;
+    await outage.ended();
+    if (this.#hasFaultsToClear || podFaults?.isActive) {
       print('Stopping all faults.');
-      if (this.#hasBusFaults)
-        await admin
-          .clear()
+      if (this.#hasFaultsToClear)
+        await outage
+          .retry(() => admin.clear())
+          .then(() => downNodes.reconnectAll())
           .catch((error: Error) =>
             print(`failed to stop some faults, which will expire on their own: ${error.message}`),
           );

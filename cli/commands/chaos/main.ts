@@ -1,49 +1,43 @@
-/** `troupe chaos`: injects faults into a running cluster. */
+/** `troupe chaos FAULT`: injects one fault into a running cluster. A timed fault outlasts the command. */
 import { ClusterClient } from '../../../client/cluster-client.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { durationText } from '../../../server/process/durations.js';
-import { columnsOf } from '../../output/table.js';
-import { type AdminOptions, withAdmin } from '../actors/cluster-admin.js';
-import { type CommandAction, actionText, actionDurationMs, isPodKill } from './actions.js';
+import { type AdminOptions, type ClusterAdmin, withAdmin } from '../actors/cluster-admin.js';
+import { type Action, actionDurationMs, needsClient } from './actions.js';
 import { ChaosError } from './chaos-error.js';
-import { killPod } from './kill-pod.js';
+import type { FaultWords } from './fault-table.js';
+import { injectAction } from './inject-action.js';
+import { parseFault } from './parse-action.js';
+import { PodFaults } from './pod-faults.js';
 
-export function act(action: CommandAction, options: AdminOptions): Promise<void> {
-  if (isPodKill(action)) return actOnPod(action.select, options);
+export function act(typed: FaultWords, options: AdminOptions): Promise<void> {
+  const action = parseFault(typed);
+  if (needsClient(action) && options.bus !== undefined)
+    throw new ChaosError('pods and labels are found through the API: use --kubeconfig, not --bus');
   return withAdmin(options, async (admin) => {
-    const { messages } = await admin.inject(action, new SystemRandom());
-    if (action.kind !== 'bus') return messages;
-    const expiry = `The fault expires after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` stops it now.`;
-    return [...messages, expiry];
+    const client = needsClient(action) ? await ClusterClient.connect(options, { retry: 'throttled' }) : undefined;
+    const messages = await inject(action, admin, client).finally(() => client?.close());
+    if (action.kind === 'kill' || action.kind === 'pause') return messages;
+    const expiry = `The fault expires after ${durationText(actionDurationMs(action))}`;
+    return [...messages, `${expiry}; \`${followUpLine('chaos', ['calm'])}\` stops it now.`];
   });
 }
 
-async function actOnPod(select: string, options: AdminOptions): Promise<void> {
-  if (options.bus !== undefined) throw new ChaosError('pods are killed through the API: use --kubeconfig, not --bus');
-  return withAdmin(options, async () => {
-    const client = await ClusterClient.connect(options, { retry: 'throttled' });
-    const result = await killPod(client, client.namespace, select, new SystemRandom()).finally(() => client.close());
-    return result.messages;
-  });
-}
-
-export function calm(options: AdminOptions): Promise<void> {
-  return withAdmin(options, (admin) => admin.clear());
-}
-
-/** Lists the processes that accept faults, with their active faults. */
-export function status(options: AdminOptions): Promise<void> {
-  return withAdmin(options, async (admin) => {
-    const sorted = (await admin.processes()).toSorted((a, b) =>
-      `${a.role} ${a.name}` < `${b.role} ${b.name}` ? -1 : 1,
-    );
-    const rows = sorted.map(({ role, name, pid, faults: on }) => {
-      const texts = on.map(({ struck, leftMs, ...fault }) => {
-        const left = durationText(Math.ceil(leftMs / 1_000) * 1_000);
-        return `${actionText({ kind: 'bus', fault })} (${left} left, ${struck} messages affected)`;
-      });
-      return [role, name, String(pid), texts.join('; ') || '<none>'];
-    });
-    return columnsOf([['ROLE', 'NAME', 'PID', 'FAULTS'], ...rows]);
-  });
+async function inject(
+  action: Action,
+  admin: ClusterAdmin,
+  client: ClusterClient | undefined,
+): Promise<readonly string[]> {
+  const namespace = client?.namespace ?? 'default';
+  const podFaults = client && new PodFaults(client, namespace, new SystemClock());
+  try {
+    const targets = { admin, client, podFaults, namespace };
+    const { messages } = await injectAction(action, targets, new SystemRandom(), () => {});
+    return [...messages, ...((await podFaults?.leaveActive()) ?? [])];
+  } catch (error) {
+    await podFaults?.endAll();
+    throw error;
+  }
 }

@@ -4,8 +4,9 @@
  * `steadyState` is an experiment: it tests the user's application.
  */
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
-import { type Action, actionDurationMs, parseAction, targetsPods } from './actions.js';
+import { type Action, actionDurationMs, targetsPods } from './actions.js';
 import { ChaosError } from './chaos-error.js';
+import { parseAction } from './parse-action.js';
 import { duration, list, number, readMapping, readNamespace, text, within } from './plan-fields.js';
 import { parseChecks, type SteadyStateCheck } from './steady-state/parse-checks.js';
 import type { SeededRandom } from '../../../server/process/seeded-random.js';
@@ -66,8 +67,8 @@ export function parsePlan(file: Uint8Array | string): Plan {
   const stepsMs = steps.reduce((sum, { afterMs }) => sum + afterMs, 0);
   if (plan['for'] === undefined && rates.length > 0)
     throw new ChaosError('a plan with rates needs a duration, e.g. for: 2m');
-  const hasPodFault = steps.some((step) => step.action.kind === 'pod');
-  const faultsMs = steadyState || hasPodFault ? lastFaultEndMs(steps) : stepsMs;
+  const waitsForFaults = steps.some(({ action }) => action.kind === 'pod' || action.kind === 'outage');
+  const faultsMs = steadyState || waitsForFaults ? lastFaultEndMs(steps) : stepsMs;
   const defaultMs = faultsMs + (steadyState ? observeMs : 0);
   const forMs = plan['for'] === undefined ? defaultMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);

@@ -1,27 +1,33 @@
-/** Injects a run's `isolate`, `drop-packets` and `freeze` faults, ends them, and confirms that each has lasted. */
+/** Injects timed faults into pods, ends them, and confirms that each has lasted. */
 import { randomUUID } from 'node:crypto';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import type { Clock } from '../../../runtime/process/clock.js';
+import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
+import { activePodFaults } from '../../../schemas/chaos/active-pod-faults.js';
 import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
 import { POD_FAULTS_PATH, type PodFaultResult } from '../../../schemas/chaos/pod-faults-api.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { TimedPodFault } from './actions.js';
-import { selectPods } from './select-pods.js';
+import { describePods, selectPods } from './select-pods.js';
 
-/** All pods of a fault are requested at once, so that it begins at the same time. */
-const podsMax = 100;
-const namesShownMax = 3;
+/** How long a command waits for a pod's status to list its fault. */
+const listingMsMax = 5_000;
+const listingPollMs = 200;
 /** A step begins late if the one before it was slow, so freezes that are planned back to back can overlap. */
 const overlapMsMax = 1_000;
 
 interface Injected {
-  readonly uid: string;
+  readonly pod: Pod;
+  readonly id: string;
+  readonly timer: Timer;
+  readonly expiresMs: number;
   isOutage(current: Pod): boolean;
   /** Only a freeze has one. It leaves out the time that the injection took. */
   readonly plannedThawMs: number | undefined;
   /** Idempotent. Never rejects. */
   end(): Promise<void>;
 }
+
+type Retry = <T>(request: () => Promise<T>) => Promise<T>;
 
 export class PodFaults {
   readonly #injected = new Set<Injected>();
@@ -30,6 +36,7 @@ export class PodFaults {
     private readonly client: Pick<ClusterClient, 'get' | 'json'>,
     private readonly namespace: string,
     private readonly clock: Clock,
+    private readonly retry: Retry = (request) => request(),
   ) {}
 
   get isActive(): boolean {
@@ -38,7 +45,7 @@ export class PodFaults {
 
   /** Whether this run has isolated or frozen the pod. Without a probe, its status would not show that. */
   readonly isDown = (pod: Pod): boolean =>
-    [...this.#injected].some((one) => one.uid === pod.metadata.uid && one.isOutage(pod));
+    [...this.#injected].some((one) => one.pod.metadata.uid === pod.metadata.uid && one.isOutage(pod));
 
   /** Rejects if any pod did not get the fault. Call `endAll` even then. */
   async inject(
@@ -47,21 +54,45 @@ export class PodFaults {
     onInterrupted: (why: string) => void,
   ): Promise<FaultResult> {
     const pods = await selectPods(this.client, this.namespace, action, random);
-    if (pods.length > podsMax) throw new Error(`${pods.length} pods match, but a fault can have at most ${podsMax}`);
     for (const result of await Promise.allSettled(pods.map((pod) => this.#injectInto(pod, action, onInterrupted))))
       if (result.status === 'rejected') throw result.reason;
     const names = pods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-    const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '';
-    const [target, name] = [names.length > 1 ? 'pods' : 'pod', names.slice(0, namesShownMax).join(', ') + more];
-    const listed = action.what === 'pods' && action.node?.includes(',') ? action.node.split(',') : [];
-    const unused = listed.filter((node) => !pods.some(({ spec }) => spec.nodeName === node));
-    const notes = unused.map((node) => `no pod matches on node ${node}`);
-    return { target, name, messages: [`applied to ${names.join(', ')}`, ...notes] };
+    const described = describePods(pods, action);
+    return { ...described, messages: [`applied to ${names.join(', ')}`, ...described.messages] };
+  }
+
+  /**
+   * Leaves the faults to expire on their nodes. Waits until the pods list them, so that `status` and `calm` find them,
+   * and returns a note if some do not. Never rejects.
+   */
+  async leaveActive(): Promise<string[]> {
+    const injected = [...this.#injected];
+    this.#injected.clear();
+    for (const { timer } of injected) timer.cancel();
+    const deadlineMs = this.clock.monotonic() + listingMsMax;
+    for (const one of injected)
+      while (!(await this.#isListedOrOver(one))) {
+        if (this.clock.monotonic() >= deadlineMs)
+          return [
+            `pod ${one.pod.metadata.name} does not list the fault, so status and calm miss it: its cluster may need an upgrade`,
+          ];
+        await sleep(this.clock, listingPollMs);
+      }
+    return [];
   }
 
   /** Never rejects. */
   async endAll(): Promise<void> {
     await Promise.all([...this.#injected].map((one) => one.end()));
+  }
+
+  async #isListedOrOver({ pod: { metadata }, id, expiresMs }: Injected): Promise<boolean> {
+    if (this.clock.monotonic() >= expiresMs) return true;
+    const where = `/api/v1/namespaces/${metadata.namespace}/pods`;
+    const list = await this.client
+      .get<{ items: Pod[] }>(where, { fieldSelector: `metadata.name=${metadata.name}` })
+      .catch(() => undefined);
+    return list?.items.every((pod) => activePodFaults(pod, 0).some((fault) => fault.id === id)) ?? false;
   }
 
   async #injectInto(pod: Pod, { fault }: TimedPodFault, onInterrupted: (why: string) => void): Promise<void> {
@@ -72,7 +103,7 @@ export class PodFaults {
     const settings = { action: fault.action, forMs: String(fault.forMs), rate: fault.rate?.toString() };
     const [isFreeze, nowMs] = [fault.action === 'freeze', this.clock.monotonic()];
     for (const one of isFreeze ? [...this.#injected] : [])
-      if (one.uid === uid && (one.plannedThawMs ?? Infinity) < nowMs + overlapMsMax) await one.end();
+      if (one.pod.metadata.uid === uid && (one.plannedThawMs ?? Infinity) < nowMs + overlapMsMax) await one.end();
     try {
       await this.client.json('POST', POD_FAULTS_PATH, { query: { ...query, ...settings } });
     } catch (error) {
@@ -83,8 +114,8 @@ export class PodFaults {
       throw new Error(`pod ${name}: ${why}`);
     }
     const end = async (): Promise<void> => {
-      timer.cancel();
-      const { interruption } = await remove().catch((error: Error) => ({
+      injected.timer.cancel();
+      const { interruption } = await this.retry(remove).catch((error: Error) => ({
         interruption: isPodGone(error)
           ? 'the pod and its node are gone'
           : `${error.message} (the fault expires on its own)`,
@@ -94,12 +125,14 @@ export class PodFaults {
     };
     let ended: Promise<void> | undefined;
     const injected: Injected = {
-      uid,
+      pod,
+      id: query.id,
+      timer: this.clock.after(fault.forMs, () => void injected.end()),
+      expiresMs: nowMs + fault.forMs,
       isOutage: (current) => (isFreeze ? !hasRestarted(pod, current) : (fault.rate ?? 1) === 1),
       plannedThawMs: isFreeze ? nowMs + fault.forMs : undefined,
       end: () => (ended ??= end()),
     };
-    const timer = this.clock.after(fault.forMs, () => void injected.end());
     this.#injected.add(injected);
   }
 }

@@ -4,11 +4,14 @@ import path from 'node:path';
 import { userDirectory } from '../../user-directory.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
+import type { Pod } from '../../../schemas/meta/object.js';
 import { Progress } from '../../../server/process/progress.js';
 import { type AdminOptions, connectAdmin, jsonLinesOf } from '../actors/cluster-admin.js';
-import { targetsPods } from './actions.js';
+import { needsClient } from './actions.js';
+import { ApiOutage } from './api-outage.js';
 import { ChaosError } from './chaos-error.js';
 import { ChaosRun } from './chaos-run.js';
+import { DownNodes } from './down-nodes.js';
 import { handleInterrupt } from './interrupt.js';
 import { actionsOf, type Plan, parsePlan } from './plan.js';
 import { PodFaults } from './pod-faults.js';
@@ -17,14 +20,14 @@ import { createProbes } from './steady-state/probes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface RunOptions extends AdminOptions {
-  readonly plan: string;
+  readonly plan?: string;
   readonly seed?: number;
   readonly output?: 'json';
 }
 
 /** Sets the process's exit code. */
-export async function run(options: RunOptions): Promise<void> {
-  const plan = parsePlan(contents(options.plan));
+export async function run(file: string | undefined, options: RunOptions): Promise<void> {
+  const plan = parsePlan(contents(planFile(file, options.plan)));
   const admin = await connectAdmin(options);
   const progress = new Progress();
   const interrupt = handleInterrupt(progress);
@@ -32,11 +35,16 @@ export async function run(options: RunOptions): Promise<void> {
   try {
     client = await clientFor(options, plan, progress);
     const namespace = plan.namespace ?? client?.namespace ?? 'default';
-    const podFaults = client && new PodFaults(client, namespace, new SystemClock());
-    const probes = plan.steadyState && (await createProbes(plan.steadyState, client!, namespace, podFaults!.isDown));
+    const clock = new SystemClock();
+    const [outage, downNodes] = [new ApiOutage(admin, clock), new DownNodes(clock)];
+    const podFaults = client && new PodFaults(client, namespace, clock, outage.retry);
+    const isDown = (pod: Pod): boolean => podFaults!.isDown(pod) || downNodes.isDown(pod);
+    const probes =
+      plan.steadyState && (await createProbes(plan.steadyState, client!, namespace, isDown, outage.covers));
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => void stderr.line(line);
-    const deps = { admin, isOverNats: options.bus !== undefined, client, podFaults, namespace, probes, print };
+    const isOverNats = options.bus !== undefined;
+    const deps = { admin, isOverNats, client, podFaults, outage, downNodes, namespace, probes, print };
     const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();
     const lines = options.output === 'json' ? jsonLinesOf(report) : ['', ...reportLines(report)];
     stdout.lines(lines);
@@ -50,7 +58,7 @@ export async function run(options: RunOptions): Promise<void> {
 
 /** Returns undefined if the plan needs no API, or has only a load and `--bus` is given without a kubeconfig. */
 async function clientFor(options: RunOptions, plan: Plan, progress: Progress): Promise<ClusterClient | undefined> {
-  if (plan.steadyState || actionsOf(plan).some(targetsPods))
+  if (plan.steadyState || actionsOf(plan).some(needsClient))
     return ClusterClient.connect(options, { retry: 'throttled' });
   if (plan.writesPerSecond === 0) return undefined;
   if (options.bus === undefined || options.kubeconfig || options.data || options.context || process.env['KUBECONFIG'])
@@ -59,11 +67,19 @@ async function clientFor(options: RunOptions, plan: Plan, progress: Progress): P
   return undefined;
 }
 
+function planFile(argument: string | undefined, flag: string | undefined): string {
+  if (argument !== undefined && flag !== undefined)
+    throw new ChaosError('a run has one plan: remove --plan or the argument');
+  const file = argument ?? flag;
+  if (file === undefined) throw new ChaosError('the plan is missing: write `troupe chaos run FILE`');
+  return file;
+}
+
 function contents(file: string): Uint8Array {
   try {
     const own = path.resolve(userDirectory(), file);
     return readFileSync(existsSync(own) ? own : file);
   } catch (error) {
-    throw new ChaosError(`failed to read --plan ${file}: ${(error as Error).message}`);
+    throw new ChaosError(`failed to read the plan ${file}: ${(error as Error).message}`);
   }
 }

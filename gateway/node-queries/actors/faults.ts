@@ -3,7 +3,7 @@
  * would suffer it.
  */
 import { ClusterFaults } from '../../../runtime/admin/cluster-faults.js';
-import { type ClearedFaults, type FaultStatus, parseFaultRequest } from '../../../schemas/chaos/faults-api.js';
+import { type ClearedFaults, parseFaultRequest } from '../../../schemas/chaos/faults-api.js';
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { BadRequestError, RequestEntityTooLargeError } from '../../../schemas/errors.js';
 import type { ApiRequest, ApiResponse } from '../../api-request.js';
@@ -28,7 +28,7 @@ export async function createFault(call: QueryCall): Promise<ApiResponse> {
 
 export async function listFaults(call: QueryCall): Promise<ApiResponse> {
   const { hosts, channel } = await admitAdminCall(call);
-  return jsonResponse(200, { processes: await new ClusterFaults(hosts, channel).status() } satisfies FaultStatus);
+  return jsonResponse(200, await new ClusterFaults(hosts, channel).status());
 }
 
 export async function clearFaults(call: QueryCall): Promise<ApiResponse> {

@@ -66,6 +66,20 @@ test.serial('the commands list actors and kill one, and refuse faults that need 
   t.regex((await run('chaos', 'kill', 'actor', '*', '--cluster', 'staging')).stderr, /--cluster requires --bus/);
 });
 
+test.serial("the commands take kubectl's flags and names, and status and calm work in any cluster", async (t) => {
+  const { troupe, api } = t.context;
+  const chaos = (line: string) => start(troupe, 'chaos', ...line.split(' ')).ended;
+  await api('POST', DEPLOYMENTS, JSON.stringify(aDeployment('victim', { replicas: 2 })));
+  await waitFor(async () => (await api('GET', `${DEPLOYMENTS}/victim`)).body.status?.readyReplicas === 2);
+  t.regex((await chaos('freeze pods -l app=victim --for 1s')).stderr, /pod victim-.*the node is simulated/);
+  t.regex((await chaos('kill pods -l app=victim -n kube-system')).stderr, /no running pod in kube-system/);
+  t.regex((await chaos('kill deploy/victim')).stdout, /^(pod default\/victim-\S+ deleted\n){2}$/);
+  await api('DELETE', `${DEPLOYMENTS}/victim`);
+  t.regex((await chaos('power-off node/* --for 1s')).stderr, /^troupe: .*needs the supervisor.*\n$/);
+  t.deepEqual(await chaos('status'), { code: 0, stdout: 'No active faults found.\n', stderr: '' });
+  t.deepEqual(await chaos('calm'), { code: 0, stdout: 'No faults are active.\n', stderr: '' });
+});
+
 test.serial('a watch reports the kill and recovery of an actor, and sends only differences', async (t) => {
   const { troupe, api } = t.context;
   const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig }, { retry: 'never' });

@@ -234,7 +234,16 @@ test.serial('an outage becomes a valid experiment, and text in the HTML report s
   t.like(parsePlan(formatExperiment(report, 'shop/deployment/single')!), {
     namespace: 'shop',
     steadyState: [{ object: { type: 'deployment', name: 'single' }, atLeast: 1 }],
-    steps: [{ action: { what: 'pods', select: 'app=single', node: '*', fault: { action: 'isolate' } } }],
+    steps: [
+      {
+        action: {
+          what: 'pods',
+          owner: { type: 'deployment', name: 'single' },
+          node: '*',
+          fault: { action: 'isolate' },
+        },
+      },
+    ],
   });
   t.throws(() => formatExperiment(report, 'shop/deployment/web'), { message: /try --workload shop/ });
   const html = htmlReport(JSON.parse(JSON.stringify(report).replaceAll(/n0|single|2031/g, '<img>')) as Report);

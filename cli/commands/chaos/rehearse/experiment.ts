@@ -1,5 +1,6 @@
 /** Writes an outage as an experiment for `troupe chaos run`, which fails while the weakness exists. Pure. */
 import { yamlText } from '../../../../schemas/openapi/yaml-text.js';
+import { shellWord } from '../../../../schemas/text/shell-word.js';
 import { isOutage, type Outcome, type Report } from '../../../../simulator/rehearsal/model/report.js';
 import { findingsOf } from './text-report.js';
 
@@ -10,15 +11,13 @@ const DURATION = '15s';
 
 /**
  * Maps a failure to faults in the workload's own pods: a drain deletes them, and a lost node cuts them off. Unlike
- * names, a selector and `--node *` still work after a fix has replaced and moved the pods.
+ * names, the workload and `--node '*'` still work after a fix has replaced and moved the pods.
  */
 function faultsOf({ action, scenarios }: Report, outcome: Outcome): string[] {
-  const { lostPods, selector } = outcome;
-  const isUsable = selector.includes('=') && !selector.includes(' ');
-  if (action === 'drain') return lostPods.map((name) => `kill pod ${isUsable ? selector : name}`);
-  if (!isUsable) return lostPods.map((name) => `isolate pod ${name} --for ${DURATION}`);
+  const target = outcome.workload.split('/').slice(1).join('/');
+  if (action === 'drain') return outcome.lostPods.map(() => `kill ${target} --one`);
   const { nodes } = scenarios.find(({ outcomes }) => outcomes.includes(outcome))!;
-  return [`isolate pods ${selector} --node ${nodes.length === 1 ? '*' : nodes.join(',')} --for ${DURATION}`];
+  return [`isolate ${target} --node ${shellWord(nodes.length === 1 ? '*' : nodes.join(','))} --for ${DURATION}`];
 }
 
 /** Without `workload`, it takes the first suitable finding. Returns undefined if there is none. */

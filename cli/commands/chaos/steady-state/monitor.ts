@@ -11,6 +11,8 @@ export interface Probe {
   readonly timeoutMs: number;
   readonly intervalMs: number;
   readonly sample: Sampler;
+  /** Whether a sample that began at this time is left out if it rejects or times out. */
+  readonly isExcused?: ((beganMs: number) => boolean) | undefined;
 }
 
 type Verdict = 'held' | 'broken' | 'not checked';
@@ -120,18 +122,21 @@ export class SteadyStateMonitor {
   async #sampleUntilStopped(tracked: Tracked): Promise<void> {
     while (!this.#isStopped) {
       const beganMs = this.clock.monotonic();
-      this.#record(tracked, beganMs, await this.#sample(tracked.probe));
+      const { failure, isAnswer } = await this.#sample(tracked.probe);
+      if (isAnswer || !tracked.probe.isExcused?.(beganMs)) this.#record(tracked, beganMs, failure);
       const nextMs = beganMs + tracked.probe.intervalMs;
       while (!this.#isStopped && this.clock.monotonic() < nextMs) await sleep(this.clock, pollMs);
     }
   }
 
-  #sample({ sample, timeoutMs }: Probe): Promise<string | undefined> {
+  #sample({ sample, timeoutMs }: Probe): Promise<{ failure: string | undefined; isAnswer: boolean }> {
     return new Promise((resolve) => {
-      const timer = this.clock.after(timeoutMs, () => resolve(`no response within ${durationText(timeoutMs)}`));
+      const end = (failure: string | undefined, isAnswer = false) =>
+        resolve({ failure: failure?.slice(0, reasonLengthMax), isAnswer });
+      const timer = this.clock.after(timeoutMs, () => end(`no response within ${durationText(timeoutMs)}`));
       void sample(!this.#isArmed)
-        .catch((error: NodeJS.ErrnoException) => error.message || error.code || 'the request failed')
-        .then((failure) => resolve(failure?.slice(0, reasonLengthMax)))
+        .then((failure) => end(failure, true))
+        .catch((error: NodeJS.ErrnoException) => end(error.message || error.code || 'the request failed'))
         .finally(() => timer.cancel());
     });
   }

@@ -26,6 +26,7 @@ export async function createProbes(
   client: ClusterClient,
   defaultNamespace: string,
   isDown: (pod: Pod) => boolean,
+  isApiExcused: (beganMs: number) => boolean,
 ): Promise<Probe[]> {
   const types = await ResourceTypes.of(client);
   const samplerOf = (check: SteadyStateCheck): Sampler => {
@@ -43,6 +44,7 @@ export async function createProbes(
     timeoutMs: check.timeoutMs,
     intervalMs: check.kind === 'noNewProblems' ? problemsIntervalMs : intervalMs,
     sample: samplerOf(check),
+    isExcused: check.kind === 'http' && 'url' in check.target ? undefined : isApiExcused,
   }));
 }
 

@@ -1,6 +1,7 @@
 /** The command's and the node's bookkeeping of faults, connected directly, with a fake kernel. */
 import test from 'ava';
-import { actionText, parseAction, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
+import { actionText, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
+import { parseAction } from '../../../../cli/commands/chaos/parse-action.js';
 import { parsePlan } from '../../../../cli/commands/chaos/plan.js';
 import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';

@@ -76,7 +76,7 @@ const refusals: readonly [string, RegExp][] = [
   ['steps: []', /the plan is empty/],
   [
     'steps: [{ after: 1s, do: kill cat tom }]',
-    /steps\[0\]\.do: cannot kill "cat": use actor, shard, host, gateway or agent/,
+    /steps\[0\]\.do: cannot kill "cat": use actor, shard, host, gateway, agent, nats or redis/,
   ],
   ['steps: [{ after: 1s, do: pause shard pods#1 --for 1s }]', /cannot pause "shard"/],
   ['steps: [{ after: 1s, do: pause host h1 }]', /--for is missing/],
