@@ -4,6 +4,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
+import { AGENT_ACTOR_TYPE } from '../../schemas/messages/agent-actor.js';
 import { nodeFeeds } from '../../schemas/messages/node-feeds.js';
 import { ConfigWatch } from './config-watch.js';
 import { IngressProxySecrets } from './ingress-proxy-secrets.js';
@@ -73,6 +74,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   return [
     {
       type: 'node-link',
+      remoteType: AGENT_ACTOR_TYPE,
       // An agent that lost its link would register its deleted Node again.
       isOrphan: async (node) =>
         !(await caches.of('nodes')).get(node) && dependencies.heartbeats.isSilentFor(node, ORPHAN_SILENCE_MS),

@@ -32,6 +32,8 @@ import { recordAgentEvent } from './agent-events.js';
 import type { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
 import { LastHeartbeat } from './last-heartbeat.js';
+import { LinkedAgent } from './linked-agent.js';
+import { heartbeatIntervalMs } from '../../schemas/sites/site-timing.js';
 import type { NodeLogSinks } from './node-log-sinks.js';
 import { NodeHolders } from './node-holders.js';
 import { NodeObject } from './node-object.js';
@@ -71,6 +73,8 @@ const POD_CLAIMS_MS = 8_000;
 const frequent: ReadonlySet<string> = new Set(['report', 'events']);
 
 export class NodeLinkActor implements Actor, NodeLinkProtocol {
+  /** The actor `node-agent/<node>`. */
+  readonly remote: LinkedAgent;
   readonly #node: NodeObject;
   readonly #holders: NodeHolders;
   readonly #labels: ProtectedLabels;
@@ -89,6 +93,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     private readonly deps: NodeLinkActorDependencies,
   ) {
     const order = new ReportOrder();
+    this.remote = new LinkedAgent(self, () => heartbeatIntervalMs(deps.sites.get(self.name)));
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#holders = new NodeHolders(self, deps.caches);
     this.#labels = new ProtectedLabels(self, deps);
@@ -182,7 +187,9 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
       const settings = await this.#site.register(site);
       const cache = await this.deps.pods.cache();
       await cache.fresh();
-      return { desired: await inTurn(() => this.#pods.snapshot(cache)), ...settings };
+      const desired = await inTurn(() => this.#pods.snapshot(cache));
+      this.remote.record(message.actor);
+      return { desired, ...settings };
     });
   }
 
@@ -227,6 +234,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const { status, feeds, refusedFeeds, site } = heartbeat;
     this.#holders.checkHeartbeat(heartbeat);
     this.deps.heartbeats.record(this.self.name);
+    this.remote.record(heartbeat.actor);
     await this.#node.assertExists();
     const wasContested = await this.#holders.review();
     const wantStatus = (await this.#node.recordHeartbeat(status)) || wasContested;

@@ -34,7 +34,7 @@ export class PausedPods {
 
   /** Whether the pod is paused and has released all that it will. */
   has(worker: PodWorker): boolean {
-    return worker.isPaused && this.#paused.has(worker) && !this.#stopping.has(worker);
+    return worker.isPaused && !worker.closed && this.#paused.has(worker) && !this.#stopping.has(worker);
   }
 
   /** Evicts or pauses the pod. Idempotent while it is stopping. Never rejects. */
@@ -76,7 +76,7 @@ export class PausedPods {
     const { clock, logger, machine } = this.agent;
     const nowMs = clock.monotonic();
     for (const [worker, pause] of this.#paused) {
-      if (!worker.isPaused) this.#paused.delete(worker);
+      if (!worker.isPaused || worker.closed) this.#paused.delete(worker);
       else if (isShort(pause, shortages)) pause.sinceMs = nowMs;
     }
     const [next] = [...this.#paused]

@@ -31,6 +31,7 @@ export class Adoption {
   /** The orphans whose removal has begun and not succeeded. */
   readonly #removing = new SparseSet<string>();
   #synced = false;
+  #isListed = false;
 
   constructor(
     private readonly runtime: ContainerRuntime,
@@ -45,7 +46,13 @@ export class Adoption {
     for (const sandbox of sandboxes) this.#entryFor(found, sandbox.pod.uid).sandboxes.push(sandbox);
     for (const container of containers) this.#entryFor(found, container.pod.uid).containers.push(container);
     this.#found = new Map(found);
+    this.#isListed = true;
     return found;
+  }
+
+  /** Whether the runtime's containers have been listed, so that pods may start. */
+  get isListed(): boolean {
+    return this.#isListed;
   }
 
   /** Adds the sandboxes and containers that a simulated node has resumed. */

@@ -4,6 +4,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
+import type { AgentRestarts } from '../../schemas/messages/agent-actor.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import type { ClaimHost } from '../claims/claim-host.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
@@ -40,6 +41,8 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly onRegistrationError?: (error: Error) => void;
   /** Called when the control plane refuses a registration, and with undefined when it accepts one. */
   readonly onRefusal?: (refusal: Error | undefined) => void;
+  /** Set if the process has restarted itself after a stall or a crash. */
+  readonly earlierRestarts?: AgentRestarts | undefined;
 }
 
 export interface NodeAgentDependencies extends AgentFeatures {

@@ -4,6 +4,7 @@
  */
 import type { Bus } from '../../bus/bus.js';
 import type { Clock } from '../../runtime/process/clock.js';
+import type { AgentRestarts } from '../../schemas/messages/agent-actor.js';
 import type { Heartbeat, HeartbeatReply } from '../../schemas/messages/node-link.js';
 import { digestOf } from '../../schemas/messages/session-digests.js';
 import type { Node } from '../../schemas/meta/object.js';
@@ -17,6 +18,9 @@ import type { UpLink } from './up-link.js';
 
 export interface HeartbeatSenderDependencies {
   readonly incarnation: string;
+  /** When the bus began to count its traffic, by the monotonic clock. */
+  readonly startedMs: number;
+  readonly restarts: () => AgentRestarts;
   readonly bus: Bus;
   readonly link: UpLink;
   readonly machine: Machine;
@@ -37,7 +41,6 @@ export interface HeartbeatSenderDependencies {
 const TICK_TOLERANCE_MS = 500;
 
 export class HeartbeatSender {
-  readonly #startedMs: number;
   #isSending = false;
   #logSinks: string | undefined;
   /** The next tick must send a heartbeat, whatever the interval. */
@@ -52,9 +55,7 @@ export class HeartbeatSender {
   constructor(
     private readonly deps: HeartbeatSenderDependencies,
     private readonly onBehind: () => void,
-  ) {
-    this.#startedMs = deps.clock.monotonic();
-  }
+  ) {}
 
   /** Called when a session starts, because it may be with another node link. */
   reset(): void {
@@ -133,9 +134,9 @@ export class HeartbeatSender {
   }
 
   #traffic(): Pick<Heartbeat, 'traffic'> {
-    const { bus, clock } = this.deps;
+    const { bus, clock, startedMs } = this.deps;
     const traffic = bus.traffic?.();
-    const seconds = Math.round((clock.monotonic() - this.#startedMs) / 1_000);
+    const seconds = Math.round((clock.monotonic() - startedMs) / 1_000);
     return traffic ? { traffic: [traffic.sentBytes, traffic.receivedBytes, seconds] } : {};
   }
 
@@ -145,6 +146,7 @@ export class HeartbeatSender {
     return {
       incarnation,
       isHolder: true,
+      actor: this.deps.restarts(),
       desiredRevision: desired.revision,
       storeGeneration: desired.storeGeneration,
       ...site.position,

@@ -160,6 +160,12 @@ export class Machine implements MachineFacts {
     this.#unsent = true;
   }
 
+  /** The node stays NotReady until `setConnected`. */
+  setDisconnected(): void {
+    this.#connected = false;
+    this.setDown();
+  }
+
   setDown(): void {
     this.#down = RUNTIME_DOWN;
   }

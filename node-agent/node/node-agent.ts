@@ -1,26 +1,20 @@
 /**
  * The agent of one node. It runs the pods that the control plane assigns and keeps them running while the control plane
- * is unreachable. It only makes outbound connections, through its node-link. This file wires the components together
- * and dispatches incoming messages.
+ * is unreachable. It only makes outbound connections, through its node-link. The pods are run by an `AgentInstance`,
+ * which can be killed. This file wires the parts that outlive it, and dispatches incoming messages.
  */
-import type { Subscription } from '../../bus/bus.js';
+import type { Ask, Subscription } from '../../bus/bus.js';
 import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
-import type { Timer } from '../../runtime/process/clock.js';
-import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
+import type { NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ConfigMap, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
 import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
-import { ExecSlots } from '../probes/exec-slots.js';
 import { NodeClaims } from '../claims/node-claims.js';
 import { trashQueries } from '../volumes/trash-queries.js';
-import { Adoption } from './adoption.js';
 import { AgentEvents } from './agent-events.js';
-import { agentLimits } from '../agent-limits.js';
 import type { NodeAgentOptions, NodeAgentDependencies } from './agent-dependencies.js';
 import { ConfigCache } from './config-cache.js';
-import { DesiredState } from './desired-state.js';
-import { OwnHeartbeat } from './heartbeat-schedule.js';
 import { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import { LazyHousekeeping } from './lazy-housekeeping.js';
@@ -28,30 +22,32 @@ import { Machine } from './machine.js';
 import { NamespaceUids } from './namespace-uids.js';
 import { handleNodeRequest } from './node-requests.js';
 import { NodeIdentity } from './node-identity.js';
-import { NodePods } from './node-pods.js';
+import type { NodePods } from './node-pods.js';
 import type { NodeQueryHandler } from './node-queries.js';
 import { NodeStreams } from './node-streams.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { PodLease } from './pod-lease.js';
-import { PodSync } from './pod-sync.js';
 import type { PodServices } from '../pod/pod-services.js';
 import { PodCgroupSync } from './pod-cgroup-sync.js';
-import { Registration } from './registration.js';
 import { ReplyTimes } from './reply-times.js';
-import { RuntimeConnection } from './runtime-connection.js';
 import { SiteMembership } from './site-membership.js';
-import { StateSaver } from './state-saver.js';
-import { StatusReporter } from './status-reporter.js';
 import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
-import type { AgentBackups, AgentFaults, AgentHistory, AgentLogs, AgentView } from './agent-features.js';
+import type { AgentHistory, AgentLogs, AgentView } from './agent-features.js';
 import { LazyHealing } from './lazy-healing.js';
+import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
+import type { AgentRestarts } from '../../schemas/messages/agent-actor.js';
+import type { AgentContext } from './agent-context.js';
+import { AgentInstance } from './agent-instance.js';
+import { AgentSupervisor } from './agent-supervisor.js';
+
+/** How long a restart waits for the killed instance's calls. It sends no heartbeats meanwhile, and 20 s make it NotReady. */
+const DRAIN_MS = 10_000;
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
-  readonly #services: PodServices;
   readonly #options: NodeAgentOptions;
   /** Cluster-wide state that the agent subscribes to. */
   readonly feeds: FeedSubscriptions;
@@ -67,22 +63,12 @@ export class NodeAgent {
   readonly #endpoints: LocalEndpoints;
   readonly #healing: LazyHealing | undefined;
   readonly #logs: AgentLogs | undefined;
-  readonly #backups: AgentBackups | undefined;
-  readonly #faults: AgentFaults | undefined;
   readonly #events: AgentEvents;
-  readonly #reporter: StatusReporter;
-  readonly #desired = new DesiredState();
-  readonly #saver: StateSaver;
-  readonly #adoption: Adoption;
-  readonly #pods: NodePods;
   readonly #lease: PodLease;
   readonly #machine: Machine;
   readonly #streams: NodeStreams;
-  readonly #registration: Registration;
   readonly #identity: NodeIdentity;
   readonly #link: UpLink;
-  readonly #sync: PodSync;
-  readonly #runtime: RuntimeConnection;
   readonly #shares: PodCgroupSync;
   /** Undefined on simulated nodes. */
   readonly #housekeeping: LazyHousekeeping | undefined;
@@ -92,16 +78,21 @@ export class NodeAgent {
   /** Loaded with the first pod that has a trace context. */
   #traces: Promise<PodTraces> | undefined;
   #stopped = false;
-  #heartbeat: Timer | undefined;
+  readonly #context: AgentContext;
+  readonly #supervisor: AgentSupervisor;
+  #instance: AgentInstance;
+  /** In a restart these are the killed instance's, so that DNS and Services continue with the pods' last state. */
+  #pods: NodePods;
+  #reports = 0;
 
   constructor(deps: NodeAgentDependencies) {
     this.#deps = deps;
     this.#options = deps.options ?? {};
-    const { bus, nodeName, random, clock, turn, logger } = deps;
+    const { bus, nodeName, random, clock, logger } = deps;
     const incarnation = random.uuid();
     const link = (this.#link = new UpLink(bus, nodeName, random, new ReplyTimes(clock)));
     const site = (this.site = new SiteMembership(deps));
-    const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.sendHeartbeat()));
+    const feeds = (this.feeds = new FeedSubscriptions(deps, () => this.statusChanged()));
     feeds.setBroadcastsEnabled(false); // Until the registration shows whether the node is in a site.
     site.onChange((settings) => feeds.setBroadcastsEnabled(!settings));
     const connectivity = (this.#connectivity = new Connectivity(deps, deps.feedCache !== undefined));
@@ -124,14 +115,11 @@ export class NodeAgent {
       pods: () => this.#pods.all(),
     });
     connectivity.onChange((isOffline) => this.#setOffline(isOffline));
-    const desired = this.#desired;
     const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
     site.onChange((settings) => {
       machine.isInSite = settings !== undefined;
       for (const worker of this.#pods.all()) worker.wake();
     });
-    const adoption = (this.#adoption = new Adoption(deps.runtime, deps.volumes, logger));
-    const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
     const namespaceUids = new NamespaceUids((worker) => {
@@ -142,13 +130,11 @@ export class NodeAgent {
       ...deps,
       link,
       machine,
-      pods: () => pods.all(),
+      pods: () => this.pods,
       event: this.recordPodEvent,
       namespaceUidOf: (worker) => namespaceUids.of(worker),
     };
     this.#logs = deps.createLogs?.(view);
-    this.#backups = deps.createBackups?.(view);
-    const faults = (this.#faults = deps.createFaults?.(view));
     this.#healing =
       deps.loadHealing &&
       new LazyHealing(
@@ -162,28 +148,18 @@ export class NodeAgent {
           machine,
           endpoints: this.#endpoints,
           pods: view.pods,
-          isDesired: (uid) => desired.has(uid),
+          isDesired: (uid) => this.#instance.desired.has(uid),
           statusChanged: () => this.statusChanged(),
         },
         deps.canHoldSpares ?? true,
       );
-    const reporter = (this.#reporter = new StatusReporter({
-      clock,
-      turn,
-      logger,
-      namespaceUids,
-      unclaimed: deps.volumes.unclaimed,
-      report: (message) => this.#sync.report(message),
-      onLost: (error) => registration.lost(error),
-    }));
     this.claims = new NodeClaims({ ...deps, link });
-    const services = (this.#services = this.#servicesOf(config, namespaceUids));
     const lease = (this.#lease = new PodLease({
       ...deps,
       link,
       site,
-      waiting: () => [...desired.pods.keys()].filter((uid) => !this.#pods.get(uid)),
-      onChange: () => this.#pods.applyLease(),
+      waiting: () => [...this.#instance.desired.pods.keys()].filter((uid) => !this.#instance.pods.get(uid)),
+      onChange: () => this.#applyLease(),
     }));
     const identity = (this.#identity = new NodeIdentity({
       ...deps,
@@ -192,50 +168,11 @@ export class NodeAgent {
       hasPods: () => this.#pods.size > 0 || this.#pods.hasOrphans,
       onChange: () => this.#followIdentity(),
     }));
-    const pods = (this.#pods = new NodePods({
-      mayStartPods: () => identity.mayAct,
-      lease,
-      clock,
-      link,
-      machine,
-      config,
-      desired,
-      adoption,
-      reporter,
-      saver,
-      services,
-      isOffline: () => !this.#registration.isRegistered,
-    }));
-    const registration = (this.#registration = new Registration({
-      ...deps,
-      incarnation,
-      link,
-      machine,
-      desired,
-      feeds,
-      site,
-      registered: (message) => this.#registered(message),
-      lost: () => {
-        reporter.pause();
-        connectivity.set('offline');
-      },
-      identity,
-      displaced: () => this.#sync.abandon(),
-      onRefusal: this.#options.onRefusal,
-      onConfigSerial: (serial) => config.handleSerial(serial),
-      onLogSinks: (digest) => this.#logs?.handleSinks(digest),
-      onSent: (status) => events.nodeStatusSent(status),
-      beforeRegistration: this.#options.beforeRegistration,
-      onRegistrationError: this.#options.onRegistrationError,
-    }));
-    const shared = { clock, machine, adoption, pods };
-    this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
-    this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
-    this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
+    this.#shares = new PodCgroupSync({ ...deps, machine, pods: view.pods });
     this.#history = deps.host && deps.createHistory?.(deps.host, view);
     const queries: Record<string, NodeQueryHandler> = {
       ...this.#logs?.queries,
-      ...(faults && { podFault: faults.query }),
+      ...(deps.createFaults && { podFault: (...query) => this.#running().faults!.query(...query) }),
       ...trashQueries(deps.volumes),
       'volume-usage': async (request, send) => {
         const { reportVolumeUsage } = await import('../housekeeping/report-volume-usage.js');
@@ -245,7 +182,8 @@ export class NodeAgent {
       history: this.#history?.query ?? (async () => {}),
       claims: async (_, send) => send(await this.#streams.claimUsage()),
     };
-    this.#streams = new NodeStreams({ ...deps, machine, site, queries, faults, pods: () => pods.all() });
+    const activeFaults = () => this.#instance.faults?.active();
+    this.#streams = new NodeStreams({ ...deps, machine, site, queries, activeFaults, pods: view.pods });
     const shrinkLogs = async (fraction: number) => this.#logs?.shrink(fraction);
     const housekeepingDeps = {
       ...deps,
@@ -253,18 +191,51 @@ export class NodeAgent {
       shrinkLogs,
       trash: deps.volumes.trash,
       sizes: deps.volumes.sizes,
-      reconcileUnclaimed: () => deps.volumes.unclaimed?.reconcile(services.findNamespace),
-      pods: () => pods.all(),
+      reconcileUnclaimed: () => deps.volumes.unclaimed?.reconcile(this.#instance.services.findNamespace),
+      pods: view.pods,
       event: events.recordNodeEvent.bind(events),
       podEvent: this.recordPodEvent,
-      reachesControlPlane: async (budgetMs: number) => registration.isRegistered && link.isAnswering(budgetMs),
+      reachesControlPlane: async (budgetMs: number) =>
+        this.#instance.registration.isRegistered && link.isAnswering(budgetMs),
       canReplacePod: ({ pod: { metadata } }: PodWorker, budgetMs: number) => {
         const { namespace = '', name, uid } = metadata;
         return link.ask('canReplacePod', { namespace, pod: { name, uid } }, budgetMs).catch(() => false);
       },
-      saveStatus: (worker: PodWorker) => pods.saveStatus(worker),
+      saveStatus: (worker: PodWorker) => this.#pods.saveStatus(worker),
     };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
+    this.#supervisor = new AgentSupervisor({
+      nodeName,
+      clock,
+      logger,
+      earlierRestarts: this.#options.earlierRestarts,
+      replace: () => this.#replaceInstance(),
+    });
+    this.#context = {
+      incarnation,
+      startedMs: clock.monotonic(),
+      link,
+      identity,
+      lease,
+      machine,
+      site,
+      connectivity,
+      feeds,
+      config,
+      endpoints: this.#endpoints,
+      claims: this.claims,
+      events,
+      namespaceUids,
+      shares: this.#shares,
+      view,
+      logs: this.#logs,
+      housekeeping: this.#housekeeping,
+      restarts: () => this.#supervisor.restarts,
+      nextReportSerial: () => ({ incarnation, number: ++this.#reports }),
+      publishPods: (pods) => this.#publishPods(pods),
+    };
+    this.#instance = new AgentInstance(deps, this.#context);
+    this.#pods = this.#instance.pods;
   }
 
   /** Requests a tunnel to the API for a pod. Resolves once a gateway has opened a stream for it. */
@@ -292,7 +263,7 @@ export class NodeAgent {
 
   /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
-    void this.#registration.sendHeartbeat();
+    void this.#instance.registration.sendHeartbeat();
   }
 
   /** Reports the node's CSI drivers to the API. */
@@ -319,52 +290,91 @@ export class NodeAgent {
    * state.
    */
   async start(): Promise<void> {
-    const { dataStore, clock, random, volumes } = this.#deps;
+    const { dataStore, clock, volumes } = this.#deps;
+    const instance = this.#instance;
     this.#logs?.start();
-    this.#runtime.watch();
+    instance.watchRuntime();
     await this.site.load();
     await this.#lease.start();
     const saved = await dataStore.load();
-    if (saved) this.#desired.restore(saved, clock.now());
+    if (saved) instance.desired.restore(saved, clock.now());
     this.#identity.start(saved?.pods ?? []);
     if (this.#identity.mayAct) this.#listen();
     await this.#healing?.setEnabled(this.#identity.mayAct);
     // Earlier releases recorded no owners, and these pods may have been deleted since.
     if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
-    // Thaws pods before their probes begin.
-    if (volumes.builtIn) await this.#backups?.start();
-    if (this.#faults) await this.#faults.start();
-    await this.#runtime.connect();
-    const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
-    this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
+    await instance.connect();
     this.#housekeeping?.start();
     this.#history?.start();
     this.#connectivity.start();
-    await this.#registration.start();
+    await instance.registration.start();
+    this.#supervisor.markStarted();
+  }
+
+  #kill(): AgentRestarts {
+    // The next instance would start the pods again.
+    if (this.#machine.isShuttingDown) throw new StatusError(409, 'Conflict', 'its node is shutting down');
+    return this.#supervisor.kill();
+  }
+
+  async #replaceInstance(): Promise<void> {
+    const { dataStore, clock } = this.#deps;
+    const killed = this.#instance;
+    // Only a running instance can stop the pods when their lease expires.
+    await killed.kill(Math.min(DRAIN_MS, Math.max(0, -this.#lease.overdueMs)));
+    const saved = await dataStore.load();
+    if (this.#stopped) return;
+    const instance = (this.#instance = new AgentInstance(this.#deps, this.#context, killed));
+    if (saved) instance.desired.restore(saved, clock.now());
+    instance.watchRuntime();
+    await instance.connect();
+    this.#connectivity.expectRegistration();
+    await instance.registration.start();
+  }
+
+  #publishPods(pods: NodePods): void {
+    this.#pods = pods;
+    this.#endpoints.podChanged();
+    void this.#logs?.releaseMissing();
+  }
+
+  /** For work on pods. Throws ServiceUnavailableError in a restart. */
+  #running(): AgentInstance {
+    if (!this.#instance.isStopped && this.#pods === this.#instance.pods) return this.#instance;
+    throw new ServiceUnavailableError('the node agent is restarting');
+  }
+
+  /** An instance that is starting applies the lease by itself. */
+  #applyLease(): void {
+    if (this.#instance.isManagingPods) this.#instance.pods.applyLease();
   }
 
   /** A copy of a machine would otherwise answer the requests and streams that are meant for the original. */
   #listen(): void {
     if (this.#stopped || this.#subscriptions.length > 0) return;
-    const { bus, nodeName, clock, volumes } = this.#deps;
+    const { bus, nodeName, clock } = this.#deps;
     const metrics = new LazyCustomMetrics(clock, this.#deps.host, () => this.#pods.all());
     this.#subscriptions.push(
       bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
-      bus.serve(nodeAskSubject(nodeName), (ask) => {
-        if (ask.method === 'ping') this.#registration.resumeSoon();
-        return handleNodeRequest(ask, {
-          desired: this.#desired,
-          volumes,
-          streams: this.#streams,
-          metrics,
-          backups: this.#backups,
-          claims: this.claims,
-        });
-      }),
+      bus.serve(nodeAskSubject(nodeName), (ask) => this.#onRequest(ask, metrics)),
       bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
         void this.#streams.serve(open as StreamOpen, stream);
       }),
     );
+  }
+
+  #onRequest(ask: Ask, metrics: LazyCustomMetrics): Promise<unknown> {
+    const { desired, registration, backups } = this.#instance;
+    if (ask.method === 'ping') registration.resumeSoon();
+    return handleNodeRequest(ask, {
+      desired,
+      volumes: this.#deps.volumes,
+      streams: this.#streams,
+      metrics,
+      backups: backups && (() => this.#running().backups!),
+      claims: this.claims,
+      kill: () => this.#kill(),
+    });
   }
 
   #stopListening(): void {
@@ -376,115 +386,34 @@ export class NodeAgent {
     void this.#healing?.setEnabled(mayAct);
     if (!mayAct) return this.#stopListening();
     this.#listen();
-    if (this.#machine.connected) this.#pods.applyLease();
+    this.#applyLease();
   }
 
   /** Stops the agent and leaves containers running. Idempotent. */
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#heartbeat?.cancel();
-    this.#registration.stop();
+    const stopping = this.#instance.stop();
     this.#lease.stop();
-    this.#runtime.stop();
     this.#identity.stop();
     this.#stopListening();
     this.feeds.stop();
     this.#connectivity.stop();
     this.#endpoints.stop();
-    this.#pods.stop();
     this.claims.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
     void this.#traces?.then((traces) => traces.stop());
-    await Promise.all([
-      this.#saver.stop(),
-      this.#history?.stop(),
-      this.#logs?.stop(),
-      this.#healing?.stop(),
-      this.#backups?.stop(),
-      this.#faults?.active()?.stop(),
-    ]);
+    await Promise.all([stopping, this.#history?.stop(), this.#logs?.stop(), this.#healing?.stop()]);
   }
 
   #recordVolumeOwner(pod: Pod): Promise<void> {
-    return recordVolumeOwner(this.#services, pod).catch(({ message }: Error) =>
+    return recordVolumeOwner(this.#instance.services, pod).catch(({ message }: Error) =>
       this.#deps.logger.warn(
         { uid: pod.metadata.uid, error: message },
         "failed to record the owner of a pod's volumes",
       ),
     );
-  }
-
-  #servicesOf(config: ConfigCache, namespaceUids: NamespaceUids): PodServices {
-    const { clusterDomain = 'cluster.local', clusterDns, apiService } = this.#options;
-    return {
-      ...this.#deps,
-      slots: new ExecSlots(agentLimits.execProbesMax, this.#deps.clock),
-      config,
-      faults: this.#faults,
-      claims: this.claims,
-      clusterDomain,
-      clusterDns,
-      apiService,
-      machine: this.#machine,
-      workers: () => this.#pods.all(),
-      findNamespace: (namespace) => this.#link.ask('findNamespace', { namespace }),
-      hasOrphans: () => this.#pods.hasOrphans,
-      namespaceUidOf: (uid) => {
-        const worker = this.#pods.get(uid);
-        return worker && namespaceUids.of(worker);
-      },
-      allowsCachedImages: () => this.site.settings?.allowCachedImages === true,
-      isInSite: () => this.#machine.isInSite,
-      isSynced: () => this.#adoption.isSynced,
-      readPullSecret: (namespace, name) => config.pullSecret(namespace, name),
-      event: this.recordPodEvent,
-      recordPull: async (...image) => this.#housekeeping?.recordPull(...image),
-      requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),
-      applyPodCgroups: (uid) => this.#shares.apply(uid),
-      changed: (actor) => {
-        if (actor.terminating) this.#faults?.active()?.thaw(actor.uid);
-        this.#shares.changed();
-        this.#logs?.podChanged(actor);
-        this.#endpoints.podChanged();
-        this.#pods.changed(actor);
-      },
-      onRemoved: (actor) => {
-        this.#logs?.podRemoved(actor);
-        this.#endpoints.podChanged();
-        void this.#pods.onRemoved(actor);
-      },
-    };
-  }
-
-  /** Called when the container runtime has listed the node's containers. */
-  #connected(): void {
-    void this.#logs?.releaseMissing();
-    if (this.#registration.isRegistered) this.#pods.removeOrphans();
-    this.#sync.resume();
-    this.#pods.applyLease();
-  }
-
-  #registered(desired: DesiredPods): void {
-    this.feeds.setBroadcastsEnabled(!this.site.settings);
-    this.#connectivity.set('online');
-    this.#reporter.resume();
-    this.#events.resume();
-    this.#replace(desired, true);
-    void this.#lease.renew();
-  }
-
-  /**
-   * A simulated node resumes its containers from whichever pod list arrives first, because a pushed list can overtake
-   * the response to the registration.
-   */
-  #replace(desired: DesiredPods, isAnswer: boolean): void {
-    const isFirst = isAnswer || !this.#registration.isRegistered;
-    const unknown = () => desired.pods.filter((pod) => !this.#pods.get(pod.metadata.uid));
-    const resumed = isFirst ? this.#deps.resume?.(unknown()) : undefined;
-    if (resumed) this.#adoption.add(resumed.sandboxes, resumed.containers);
-    this.#sync.replace(desired, isAnswer);
   }
 
   #setOffline(isOffline: boolean): void {
@@ -510,8 +439,10 @@ export class NodeAgent {
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
     this.site.receive(down);
     if (down.traceParents) this.#traceNewPods((down.changed ?? down.desired)?.pods ?? [], down.traceParents);
-    if (down.desired) this.#replace(down.desired, false);
-    if (down.changed) this.#sync.change(down.changed);
+    // The next instance gets all pods when it registers.
+    const instance = this.#instance.isStopped ? undefined : this.#instance;
+    if (down.desired) instance?.replacePods(down.desired, false);
+    if (down.changed) instance?.sync.change(down.changed);
     if (down.configChanged) this.#config.handleNotification(down.configChanged);
     if (down.feed) this.feeds.receiveDirect(down.feed);
   }

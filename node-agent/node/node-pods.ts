@@ -129,9 +129,9 @@ export class NodePods {
   /** An orphan's devices stay prepared until its containers have been stopped. */
   #releaseOrphanedClaims(): Promise<void> | undefined {
     const { adoption, desired, services } = this.deps;
-    if (!adoption.isSynced) return undefined;
+    if (!adoption.isSynced || this.#stopped) return undefined;
     return services.claims.releaseOrphans(
-      (uid) => !desired.has(uid) && !this.#workers.has(uid) && !adoption.isRemoving(uid),
+      (uid) => !this.#stopped && !desired.has(uid) && !this.#workers.has(uid) && !adoption.isRemoving(uid),
     );
   }
 
@@ -189,6 +189,7 @@ export class NodePods {
   }
 
   #forgetConfig(): void {
+    if (this.#stopped) return; // The next instance may have other pods.
     this.deps.config.retainOnly(this.#podsThatNeedConfig());
     this.deps.services.localApi?.retainOnly(() => this.#podsThatNeedConfig());
   }

@@ -12,6 +12,7 @@ import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
 import { createClaimDirectory } from '../pod/inherited-volumes.js';
 import type { BackupJob } from '../../schemas/messages/backup-jobs.js';
+import type { AgentRestarts } from '../../schemas/messages/agent-actor.js';
 import type { AgentBackups } from './agent-features.js';
 
 interface RequestHandlers {
@@ -20,7 +21,8 @@ interface RequestHandlers {
   readonly streams: Pick<NodeStreams, 'usage'>;
   readonly metrics: LazyCustomMetrics;
   readonly claims: Pick<NodeClaims, 'report'>;
-  readonly backups?: AgentBackups | undefined;
+  readonly backups?: (() => AgentBackups) | undefined;
+  readonly kill: () => AgentRestarts;
 }
 
 /**
@@ -28,12 +30,14 @@ interface RequestHandlers {
  * the node.
  */
 export async function handleNodeRequest({ method, message }: Ask, answerers: RequestHandlers): Promise<unknown> {
-  const { desired, volumes, streams, metrics, claims, backups } = answerers;
-  if (backups && method === 'backupJob') return backups.poll(message as BackupJob);
-  if (backups && method === 'cancelBackupJob') return backups.cancel((message as BackupJob).id);
+  const { desired, volumes, streams, metrics, claims, backups, kill } = answerers;
+  if (backups && method === 'backupJob') return backups().poll(message as BackupJob);
+  if (backups && method === 'cancelBackupJob') return backups().cancel((message as BackupJob).id);
   switch (method) {
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
+    case 'killActor':
+      return kill();
     case 'makeFolder':
       return createClaimDirectory(volumes, message as VolumeDirectory, desired.pods).catch(throwUnavailable);
     case 'removeFolder':

@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
-import type { AgentFaults } from './agent-features.js';
+import type { ActiveFaults } from './agent-features.js';
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
@@ -56,7 +56,7 @@ export interface HostAccess {
 }
 
 export interface NodeStreamsDependencies {
-  readonly faults?: AgentFaults | undefined;
+  readonly activeFaults?: () => ActiveFaults | undefined;
   readonly nodeName: string;
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
@@ -138,7 +138,7 @@ export class NodeStreams {
   }
 
   #toPod(open: PodStreamOpen, stream: BusStream): Promise<void> {
-    return serveStream(this.deps.runtime, (wanted) => this.#find(wanted), open, stream, this.deps.faults?.active());
+    return serveStream(this.deps.runtime, (wanted) => this.#find(wanted), open, stream, this.deps.activeFaults?.());
   }
 
   #find({ namespace, pod }: PodStreamOpen): PodWorker | undefined {

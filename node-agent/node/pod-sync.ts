@@ -3,7 +3,7 @@
  * node.
  */
 import type { Clock } from '../../runtime/process/clock.js';
-import type { DesiredPods, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
+import type { DesiredPods, PodReport, ReportOutcome, ReportSerial } from '../../schemas/messages/node-link.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -18,7 +18,7 @@ import type { StatusReporter } from './status-reporter.js';
 import type { UpLink } from './up-link.js';
 
 export interface PodSyncDependencies {
-  readonly incarnation: string;
+  readonly nextReportSerial: () => ReportSerial;
   readonly clock: Clock;
   readonly link: UpLink;
   readonly machine: Machine;
@@ -39,8 +39,6 @@ export class PodSync {
   /** The store generation for which all running pods have been reported. */
   #reportedGeneration = 0;
   #isReportingAll = false;
-  /** The number of report batches sent so far. */
-  #reports = 0;
   /** Changes that may have overtaken the response to a registration, which travels in pieces if it is large. */
   readonly #earlyChanges: ChangedPods[] = [];
 
@@ -90,10 +88,10 @@ export class PodSync {
   }
 
   async report(message: { reports: PodReport[] }): Promise<{ outcomes: ReportOutcome[] }> {
-    const { desired, incarnation, link, saver } = this.deps;
+    const { desired, nextReportSerial, link, saver } = this.deps;
     const terminalReports = message.reports.filter(({ status }) => isTerminalPhase(status.phase));
     if (terminalReports.length > 0) await this.#saveTerminal(terminalReports);
-    const serial = { incarnation, number: ++this.#reports };
+    const serial = nextReportSerial();
     const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#seenGeneration });
     for (const [index, { uid, status }] of message.reports.entries()) {
       // Readiness is saved promptly, because a restarted agent trusts it until its probe reaches a threshold.
@@ -134,13 +132,13 @@ export class PodSync {
   /** Called once the desired pods are known. Before that, any pod without a worker would look like an orphan. */
   #markSynced(): void {
     this.deps.adoption.markSynced();
-    if (this.deps.machine.connected) this.deps.pods.removeOrphans();
+    if (this.deps.adoption.isListed) this.deps.pods.removeOrphans();
   }
 
   #apply(verdict: Verdict): void {
     if (verdict.kind !== 'obey') return;
     this.deps.saver.scheduleSave();
-    if (this.deps.machine.connected) this.deps.pods.apply(verdict.pods, verdict.removed);
+    if (this.deps.adoption.isListed) this.deps.pods.apply(verdict.pods, verdict.removed);
   }
 }
 

@@ -60,12 +60,13 @@ export class Registration {
   #deferredUntilMs = Number.NEGATIVE_INFINITY;
   #onGap: Subscription | undefined;
   #whenRegistered: (() => void)[] = [];
+  readonly #unwatchSite: () => void;
 
   constructor(private readonly deps: RegistrationDependencies) {
     this.#heartbeats = new HeartbeatSender(deps, () => this.#catchUp());
     this.#failures = new SessionFailures(deps);
     // The interval may be shorter now, and another site has other feeds.
-    deps.site.onChange(() => void this.sendHeartbeat());
+    this.#unwatchSite = deps.site.onChange(() => void this.sendHeartbeat());
   }
 
   get isRegistered(): boolean {
@@ -74,6 +75,7 @@ export class Registration {
 
   /** Resolves after the first successful registration. */
   async start(): Promise<void> {
+    if (this.#stopped) return;
     const registered = new Promise<void>((resolve) => this.#whenRegistered.push(resolve));
     this.#onGap = this.deps.bus.onGap(() => this.resumeSoon());
     void this.register();
@@ -82,6 +84,7 @@ export class Registration {
 
   stop(): void {
     this.#stopped = true;
+    this.#unwatchSite();
     this.#onGap?.unsubscribe();
     this.#retry?.timer.cancel();
   }
@@ -144,7 +147,11 @@ export class Registration {
     const status = await machine.status();
     const message = { node: machine.object(nodeName, status), incarnation, format: release.format, ...site.position };
     await this.deps.beforeRegistration?.(message.node);
-    const { desired, ...update } = await link.ask('register', { ...message, claim: this.deps.identity.claim });
+    const { desired, ...update } = await link.ask('register', {
+      ...message,
+      claim: this.deps.identity.claim,
+      actor: this.deps.restarts(),
+    });
     site.receive(update);
     this.deps.onSent(status);
     return desired;

@@ -49,6 +49,8 @@ export class RuntimeConnection {
       machine.setConnected();
       this.deps.connected();
     } catch (error) {
+      if (this.#stopped) return;
+      machine.setDisconnected();
       logger.warn({ node: nodeName, error: (error as Error).message }, RUNTIME_DOWN);
       clock.after(agentLimits.reconnectMaxMs / 10, () => !this.#stopped && void this.connect());
     }
@@ -61,7 +63,7 @@ export class RuntimeConnection {
 
   async #resync(): Promise<void> {
     const { adoption, machine, pods } = this.deps;
-    if (!machine.connected || this.#stopped) return;
+    if (!adoption.isListed || this.#stopped) return;
     try {
       const found = await adoption.list();
       for (const actor of pods.all()) {

@@ -13,7 +13,7 @@ const STATUS_SAVE_DELAY_MS = 5_000;
 
 export interface StateSaverDependencies {
   readonly nodeName: string;
-  readonly dataStore: AgentState;
+  readonly dataStore: Pick<AgentState, 'save'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -34,14 +34,20 @@ export class Connectivity {
     if (this.#state === 'starting') this.#timer = this.deps.clock.after(STARTUP_MS, () => this.set('offline'));
   }
 
+  /** Like `start`, for an agent that was killed. It stays online unless its registration takes as long. */
+  expectRegistration(): void {
+    this.#timer?.cancel();
+    this.#timer = this.deps.clock.after(STARTUP_MS, () => this.set('offline'));
+  }
+
   stop(): void {
     this.#timer?.cancel();
   }
 
   /** Idempotent. */
   set(state: 'online' | 'offline'): void {
-    if (state === this.#state) return;
     this.#timer?.cancel();
+    if (state === this.#state) return;
     this.#state = state;
     this.#decided?.resolve();
     for (const listener of this.#listeners) listener(this.isOffline);

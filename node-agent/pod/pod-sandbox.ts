@@ -18,7 +18,7 @@ export class PodSandbox {
 
   constructor(
     private readonly services: PodServices,
-    private readonly host: { readonly pod: Pod; readonly terminating: boolean },
+    private readonly host: { readonly pod: Pod; readonly terminating: boolean; readonly closed: boolean },
     private readonly record: PodRecord,
   ) {}
 
@@ -64,7 +64,7 @@ export class PodSandbox {
     const spec = { ...sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler), ...seLinux, ...cni };
     // Frees the address for the new sandbox. The old one is removed with the pod.
     const isFreed = !before || (await this.#tryStop(before));
-    this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.terminating);
+    this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.terminating && !this.host.closed);
     if (before) this.#old.push(before.id);
     // After a reboot, a CNI plug-in may have become ready only between the two calls.
     if (!isFreed && machine.callsCniPlugins) await this.#tryStop(before);

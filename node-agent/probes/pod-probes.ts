@@ -45,6 +45,7 @@ export class PodProbes implements ProbeResults {
   #podIP = '';
   #suspensions = 0;
   #resumptions = 0;
+  #isStopped = false;
 
   constructor(private readonly options: PodProbesOptions) {}
 
@@ -76,6 +77,7 @@ export class PodProbes implements ProbeResults {
     podIP: string,
     earlier: EarlierFindings | undefined,
   ): void {
+    if (this.#isStopped) return;
     this.#podIP = podIP;
     const known = this.#probed.get(container.name);
     if (known?.id === state.id && !isBehind(known, earlier)) return;
@@ -120,8 +122,10 @@ export class PodProbes implements ProbeResults {
     this.#probed.delete(name);
   }
 
+  /** Keeps the last results, by which the node routes until its agent has restarted. */
   stop(): void {
-    for (const name of this.#probed.keys()) this.remove(name);
+    this.#isStopped = true;
+    for (const { workers } of this.#probed.values()) for (const worker of workers) worker.stop();
   }
 
   #watch(pod: Pod, probed: Probed, startedMs: number): void {

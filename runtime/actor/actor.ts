@@ -8,6 +8,7 @@ import type { Turn } from '../process/turn.js';
 import type { EventRecorder, ResourceClient } from '../writes/resource-client.js';
 import type { Views } from '../views/view.js';
 import type { Bus } from '../../bus/bus.js';
+import type { RunningActorReport } from '../../schemas/messages/admin.js';
 import type { Contained } from '../containment/containment.js';
 
 /** An actor's protocol as callers see it: every method returns a promise. */
@@ -59,10 +60,23 @@ export interface Actor {
    */
   start?(abandoned: AbortSignal): Promise<void>;
   stop?(): void;
+  /** See `ActorDefinition.remoteType`. */
+  readonly remote?: RemoteActor;
 }
+
+/** An actor that runs and is supervised outside the hosts, as the actor that is its link sees it. */
+export interface RemoteActor {
+  status(): RemoteStatus;
+  /** Resolves once the actor has confirmed the kill. Throws a StatusError whose message is the cause. */
+  kill(onRestarted: () => void): Promise<void>;
+}
+
+export type RemoteStatus = Omit<RunningActorReport, 'address' | 'waiting'>;
 
 export interface ActorDefinition {
   readonly type: string;
+  /** Each actor of this type is the link to the actor `<remoteType>/<name>`, and provides it as `remote`. */
+  readonly remoteType?: string;
   /**
    * The names of actors that start as soon as their shard is claimed, without waiting for a message, such as the
    * auctioneer.

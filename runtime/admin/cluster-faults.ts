@@ -122,8 +122,8 @@ export class ClusterFaults {
   async #killActor(select: string, random: Chooser): Promise<FaultResult> {
     const running = async () => {
       const { reports } = await this.queries.hosts();
-      return livingIn(reports.flatMap(({ types }) => types)).flatMap(({ address, isDown }) =>
-        isDown ? [] : [address],
+      return livingIn(reports.flatMap(({ types }) => types)).flatMap(({ address, isDown, isUnkillable }) =>
+        isDown || isUnkillable ? [] : [address],
       );
     };
     const address = isGlob(select) ? pick(await running(), select, 'running actor', random) : select;
@@ -159,7 +159,7 @@ export class ClusterFaults {
   async #nodes(): Promise<string[]> {
     const { reports } = await this.queries.hosts();
     const links = livingIn(reports.flatMap(({ types }) => types.filter(({ type }) => type === 'node-link')));
-    return [...new Set(links.map(({ address }) => address.slice('node-link/'.length)))].sort();
+    return [...new Set(links.map(({ address }) => address.slice(address.indexOf('/') + 1)))].sort();
   }
 
   #relay<T>(node: string, method: AgentRelay['method'], message: unknown): Promise<T> {
@@ -177,8 +177,13 @@ function explained<T>(target: string, request: Promise<T>): Promise<T> {
   });
 }
 
-const messagesOfDone = (results: readonly (ChaosResult | undefined)[]): string[] =>
-  results.flatMap((result) => (result?.isDone ? [result.what] : []));
+/** Throws if the target's owner has refused the fault. */
+function messagesOfDone(results: readonly (ChaosResult | undefined)[]): string[] {
+  const messages = results.flatMap((result) => (result?.isDone ? [result.what] : []));
+  const { refusal, what = '' } = results.find((result) => result?.refusal) ?? {};
+  if (refusal && messages.length === 0) throw new StatusError(refusal.code, refusal.reason, what);
+  return messages;
+}
 
 const livingIn = (types: readonly TypeReport[]): RunningActorReport[] =>
   types.flatMap(({ shards }) => shards.flatMap((shard) => shard.living));

@@ -8,6 +8,7 @@ import type {
   HostReport,
   OwnedActorReport,
 } from '../../schemas/messages/admin.js';
+import { isAgentAddress } from '../../schemas/messages/agent-actor.js';
 import { type Clock, sleep } from '../process/clock.js';
 import { controllerType } from '../snapshots/slots.js';
 import { type AdminRequests, defaultBudgetMs } from './admin-requests.js';
@@ -100,6 +101,7 @@ const namesIn = (answers: readonly HostIdentity[]): Set<string> =>
 function hasKnownType(address: string, reports: readonly HostReport[]): boolean {
   const slash = address.indexOf('/');
   if (slash === address.length - 1) return false;
+  if (isAgentAddress(address)) return hasKnownType(`node-link${address.slice(slash)}`, reports);
   const wanted = slash < 0 ? controllerType(address.replace(/^controller-/, '')) : address.slice(0, slash);
   return reports.some(({ types }) =>
     types.some(({ type, kind }) => type === wanted && (kind === 'controller') === slash < 0),

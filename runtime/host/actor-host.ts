@@ -13,7 +13,7 @@ import {
   TooManyRequestsError,
 } from '../../schemas/errors.js';
 import { actors as limits } from '../../schemas/limits.js';
-import type { Actor, ActorContext, ActorDefinition } from '../actor/actor.js';
+import type { Actor, ActorContext, ActorDefinition, RemoteActor } from '../actor/actor.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
@@ -170,6 +170,21 @@ export class ActorHost implements ShardServer {
       lastError,
       isDown: notBeforeMs > 0,
     }));
+  }
+
+  /** Returns the type whose actors are the links to those of `remoteType`. */
+  linkTypeOf(remoteType: string): string | undefined {
+    return [...this.#definitions.values()].find((definition) => definition.remoteType === remoteType)?.type;
+  }
+
+  /** Returns the remote actors of one shard of links, by address. Undefined stands for one whose link is not running. */
+  remotes(type: string, slot: number): Map<string, RemoteActor | undefined> {
+    const { definition, activations = [] } = this.#shards.get(`${type}#${slot}`) ?? {};
+    const remotes = new Map<string, RemoteActor | undefined>();
+    if (definition?.remoteType === undefined) return remotes;
+    for (const [name, { actor, notBeforeMs }] of activations)
+      remotes.set(`${definition.remoteType}/${name}`, notBeforeMs === 0 ? actor?.remote : undefined);
+    return remotes;
   }
 
   /**

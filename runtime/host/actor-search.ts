@@ -52,7 +52,8 @@ function longLivedActors({ actors, controllers, placement, shards, membership }:
       const epoch = shards.token(type, slot)?.epoch;
       if (epoch === undefined) continue;
       const where = { kind, host: membership.host, shard: `${type}#${slot}`, epoch } as const;
-      for (const actor of kind === 'controller' ? reports.workers(type, slot) : reports.activeActors(type, slot)) {
+      const own = kind === 'controller' ? reports.workers(type, slot) : reports.activeActors(type, slot);
+      for (const actor of [...own, ...reports.remoteActors(type, slot)]) {
         const first = rows.get(actor.address) ?? { ...actor, ...where, waiting: 0, isDown: actor.isDown ?? false };
         rows.set(actor.address, { ...first, waiting: first.waiting + actor.waiting });
       }

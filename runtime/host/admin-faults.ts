@@ -2,6 +2,7 @@
  * Fault injection on one host. An operator can kill an actor, which simulates a crash, or, in a cluster that allows it,
  * drop a shard, which simulates a lost reply from the store.
  */
+import { StatusError } from '../../schemas/errors.js';
 import type { ChaosResult } from '../../schemas/messages/chaos.js';
 import { AdminReports, type ReportedHost } from './admin-reports.js';
 import type { Transitions } from './transitions.js';
@@ -34,6 +35,8 @@ export class AdminFaults {
       return this.#done(this.host.controllers.restart(type, address.replace(/^controller-/, '')), address, 'restarted');
     const slash = address.indexOf('/');
     const [kind, name] = [address.slice(0, slash), address.slice(slash + 1)];
+    const linkType = this.host.actors.linkTypeOf(kind);
+    if (linkType) return this.#killRemote(address, linkType, this.host.placement.slotOf(linkType, name));
     if (slash < 1 || !this.host.shards.token(kind, this.host.placement.slotOf(kind, name)))
       return this.#done(false, address);
     if (this.host.actors.types.includes(kind))
@@ -47,6 +50,22 @@ export class AdminFaults {
     // In the embedded cluster, a resource actor holds nothing but its last commit.
     const detail = states.reload ? 'killed, and its state reloaded' : 'killed; it continues from its last commit';
     return this.#done(true, address, detail);
+  }
+
+  /** A refusal is a result, because the caller of a broadcast sees an error only if no host has answered. */
+  async #killRemote(address: string, linkType: string, slot: number): Promise<ChaosResult> {
+    if (!this.host.shards.token(linkType, slot)) return this.#done(false, address);
+    const remote = this.host.actors.remotes(linkType, slot).get(address);
+    try {
+      if (!remote) throw new StatusError(409, 'Conflict', 'its link is not running');
+      await remote.kill(() => this.transitions?.record(address, 'restarted'));
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      const { code, reason, message } = error;
+      return { isDone: false, what: `cannot kill ${address}: ${message}`, refusal: { code, reason } };
+    }
+    this.transitions?.record(address, 'killed');
+    return this.#done(true, address, 'killed; its pods keep running');
   }
 
   /** Drops a shard as if a reply from the store had been lost. It serves no requests until it is claimed again. */

@@ -8,6 +8,7 @@ import type {
 } from '../../schemas/messages/admin.js';
 import { controllerType } from '../snapshots/slots.js';
 import type { OwnerToken } from '../snapshots/snapshot-store.js';
+import type { RemoteStatus } from '../actor/actor.js';
 import type { ActorStates } from './actor-states.js';
 import { OwnedStates } from './owned-states.js';
 import type { RunningHost } from './start-host.js';
@@ -21,8 +22,10 @@ export interface ReportedHost extends Pick<RunningHost, 'resources' | 'actors' |
   >;
 }
 
-/** The maximum number of interleaving actors listed in one host's report. Controllers are always listed. */
+/** The maximum number of interleaving actors in one host's report, and of node agents. Controllers are always listed. */
 const listedActorsMax = 200;
+
+const withoutLink: RemoteStatus = { restarts: 0, lastError: 'unknown: its link is restarting', isDown: true };
 
 export class AdminReports {
   constructor(
@@ -33,17 +36,15 @@ export class AdminReports {
 
   types(): TypeReport[] {
     const { actors, controllers } = this.host;
-    let remaining = listedActorsMax;
-    const limited = (live: readonly RunningActorReport[]) => {
-      const shown = [...live].sort((a, b) => b.waiting - a.waiting).slice(0, remaining);
-      remaining -= shown.length;
-      return shown;
+    const limited = createLimit();
+    const limitedRemotes = createLimit();
+    const interleaving = (type: string, slot: number): ShardStats => {
+      const stats = summarizeShard(this.activeActors(type, slot), limited);
+      return { ...stats, living: [...stats.living, ...limitedRemotes(this.remoteActors(type, slot))] };
     };
     const failures = this.#failuresByShard();
     return [
-      ...actors.types.map((type) =>
-        this.#type(type, 'interleaving', (slot) => summarizeShard(this.activeActors(type, slot), limited)),
-      ),
+      ...actors.types.map((type) => this.#type(type, 'interleaving', (slot) => interleaving(type, slot))),
       ...controllers.types.map((type) =>
         this.#type(type, 'controller', (slot) => summarizeShard(this.workers(type, slot), (live) => [...live])),
       ),
@@ -58,7 +59,9 @@ export class AdminReports {
     const controller = this.#controller(address);
     if (controller) return controller;
     const slash = address.indexOf('/');
-    const [type, name] = [address.slice(0, slash), address.slice(slash + 1)];
+    const name = address.slice(slash + 1);
+    const ownType = address.slice(0, slash);
+    const type = this.host.actors.linkTypeOf(ownType) ?? ownType;
     if (slash < 1 || name === '') return { kind: 'elsewhere' };
     const slot = this.host.placement.slotOf(type, name);
     const token = this.host.shards.token(type, slot);
@@ -117,6 +120,15 @@ export class AdminReports {
     }));
   }
 
+  /** The node agents behind one shard of node links. */
+  remoteActors(type: string, slot: number): RunningActorReport[] {
+    return Array.from(this.host.actors.remotes(type, slot), ([address, remote]) => ({
+      address,
+      waiting: 0,
+      ...(remote?.status() ?? withoutLink),
+    }));
+  }
+
   workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
     return controllers.stats(type, slot).map(({ name, depth, lastError }) => ({
@@ -139,7 +151,8 @@ export class AdminReports {
   }
 
   #interleaving(address: string, type: string, slot: number, token: OwnerToken): OwnedActorReport {
-    const live = this.activeActors(type, slot).find((candidate) => candidate.address === address);
+    const all = [...this.activeActors(type, slot), ...this.remoteActors(type, slot)];
+    const live = all.find((candidate) => candidate.address === address);
     return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...actorStatusFields(live) };
   }
 
@@ -176,6 +189,16 @@ export class AdminReports {
 /** In the embedded cluster all shards of a type share its cache, whose objects are counted with the first. */
 function countObjects(states: ActorStates | undefined, slot: number): number {
   return states instanceof OwnedStates || slot === 0 ? (states?.size ?? 0) : 0;
+}
+
+/** Returns a function that passes on `listedActorsMax` actors over all its calls, the busiest of each call first. */
+function createLimit(): (live: readonly RunningActorReport[]) => RunningActorReport[] {
+  let remaining = listedActorsMax;
+  return (live) => {
+    const shown = [...live].sort((a, b) => b.waiting - a.waiting).slice(0, remaining);
+    remaining -= shown.length;
+    return shown;
+  };
 }
 
 type ShardStats = Pick<ShardReport, 'actors' | 'waiting' | 'restarts' | 'living'>;

@@ -107,7 +107,10 @@ export interface ShardReport {
   /** In-flight and queued messages. */
   readonly waiting: number;
   readonly restarts: number;
-  /** Running interleaving actors and controllers, busiest first; at most `listedActorsMax`. */
+  /**
+   * Running interleaving actors and controllers, busiest first; at most `listedActorsMax`. A shard of `node-link` also
+   * lists the agents of its nodes, which its sums leave out.
+   */
   readonly living: readonly RunningActorReport[];
 }
 
@@ -116,8 +119,10 @@ export interface RunningActorReport {
   readonly waiting: number;
   readonly restarts: number;
   readonly lastError?: string | undefined;
-  /** True from a failure until the actor is started again. */
+  /** True from a failure until the actor is started again, and while a node agent is not known to be running. */
   readonly isDown?: boolean;
+  /** Set for a node agent of an earlier release. */
+  readonly isUnkillable?: true;
 }
 
 export type ActorReport = { readonly kind: 'elsewhere' } | OwnedActorReport;

@@ -70,6 +70,8 @@ export interface ProcessReport {
 export interface ChaosResult {
   readonly isDone: boolean;
   readonly what: string;
+  /** Set by the target's owner if it cannot apply the fault. `what` then has the cause. */
+  readonly refusal?: { readonly code: number; readonly reason: string };
 }
 
 export const chaosLimits = {

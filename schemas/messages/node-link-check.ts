@@ -17,6 +17,7 @@ import {
   type Shape,
   text,
 } from './message-checks.js';
+import { AGENT_ERROR_LENGTH_MAX, type AgentRestarts } from './agent-actor.js';
 import type { NodeUpProtocol } from './node-link.js';
 import type { PreparedClaim } from './prepared-claims.js';
 import { isQuantity } from '../meta/quantity.js';
@@ -147,6 +148,8 @@ const span = object({
   error: optional(shortText),
 });
 
+const agentRestarts = object({ restarts: nonNegativeInteger, lastError: optional(text(/^/, AGENT_ERROR_LENGTH_MAX)) });
+
 const messages: Readonly<Record<UpMethod, Check>> = {
   register: object({
     node: object({
@@ -160,12 +163,14 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     claim: optional(
       object({ standing: oneOf('new', 'holding', 'stopping', 'refused'), heldMs: optional(nonNegativeInteger) }),
     ),
+    actor: optional(agentRestarts),
     format: optional(nonNegativeInteger),
     site: optional(uid),
   }),
   heartbeat: object({
     incarnation: uid,
     isHolder: optional(isSet),
+    actor: optional(agentRestarts),
     desiredRevision: nonNegativeInteger,
     storeGeneration: optional(nonNegativeInteger),
     status: optional(nodeStatus),
@@ -253,6 +258,11 @@ export function parseUpMethod(method: string): UpMethod | undefined {
 /** Returns the message with only the fields that the protocol defines. Throws BadRequestError. */
 export function validateUpMessage<M extends UpMethod>(method: M, message: unknown): UpMessage<M> {
   return messages[method](message, method) as UpMessage<M>;
+}
+
+/** Validates an agent's reply to a kill. Throws BadRequestError. */
+export function validateAgentRestarts(answer: unknown): AgentRestarts {
+  return agentRestarts(answer, 'reply') as AgentRestarts;
 }
 
 const logSource = object({

@@ -2,6 +2,7 @@
  * Messages between a node agent and its `node-link/<node>` actor in the control plane. The agent opens the connection,
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
+import type { AgentRestarts } from './agent-actor.js';
 import type { DeletedClaim } from './deleted-volumes.js';
 import type { PodClaims, PodOnNode, PreparedClaim } from './prepared-claims.js';
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
@@ -68,6 +69,7 @@ export interface Heartbeat {
   incarnation: string;
   /** The agent answers as the Node's holder (node-identity.ts). Absent in earlier releases. */
   isHolder?: true;
+  actor?: AgentRestarts;
   desiredRevision: number;
   /** The store generation of `desiredRevision`. An agent that sends it understands `resumeBelow`. */
   storeGeneration?: number;
@@ -124,6 +126,7 @@ export interface NodeUpProtocol {
     node: Node;
     incarnation: string;
     claim?: IdentityClaim;
+    actor?: AgentRestarts;
     format?: number;
     site?: string;
   }): Promise<{ desired: DesiredPods } & SiteUpdate>;
@@ -322,6 +325,8 @@ export interface NodeAskProtocol {
    * its running pods to the control plane.
    */
   ping(message: Record<string, never>): NodePong;
+  /** Discards the agent's instance. The next one starts after the reply. Fails with a Conflict while one is starting. */
+  killActor(message: Record<string, never>): AgentRestarts;
   /** Creates the directory for a claim's volume if it does not exist, and returns its path. */
   makeFolder(message: VolumeDirectory): Promise<string>;
   /** Erases the directory. Hosts of earlier releases omit `isPermanent`, and it then goes to the trash. Idempotent. */

@@ -29,11 +29,13 @@ import { busEndpoints } from './bus-endpoints.js';
 import { features } from '../features.js';
 import { checkFeatureFlags } from '../flags/feature-flags.js';
 import { recordRefusal } from '../node/refusal-file.js';
+import type { StallLimitFlag } from '../flags/containment-flags.js';
+import { startAgentWatchdog } from '../watchdog/start-agent-watchdog.js';
 import { readStanding } from '../node/standing-file.js';
 
 const waitForBusMs = 2_000;
 
-export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistrationFlags {
+export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistrationFlags, StallLimitFlag {
   readonly data: string;
   readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
   readonly network?: NetworkSwitch;
@@ -83,8 +85,10 @@ export function runNode(options: NodeOptions): Promise<void> {
     const serviceRange = link ? await resolveServiceRange(link, connecting, context) : DEFAULT_SERVICE_RANGE;
     const onRefusal = (refusal: Error | undefined): void => recordRefusal(context.dataDirectory, refusal);
     onRefusal(undefined);
+    const { containment, earlierRestarts } = startAgentWatchdog(options, context);
     const machine = await startMachine(machineOptions, {
       ...context,
+      containment,
       bus: lazyBus,
       name,
       clusterId,
@@ -103,6 +107,7 @@ export function runNode(options: NodeOptions): Promise<void> {
         taints: options.nodeTaints,
         externalAddress: options.nodeExternalIp,
         onRefusal,
+        earlierRestarts,
       },
     });
     context.cleanups.push(() => machine.stop());

@@ -240,7 +240,7 @@ export function defineGateway(program: Command): Command {
 export function defineNode(program: Command): Command {
   return withLogArchiveFlags(
     withNodeRegistration(
-      withNetworkPluginFlags(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
+      withNetworkPluginFlags(withIngressProxyFlags(withStallLimit(withClusterFlags(program.command('node'), false)))),
     ),
   )
     .description("Run the node agent, which runs this machine's pods")

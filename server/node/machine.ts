@@ -95,7 +95,7 @@ export interface MachineDependencies extends Contained {
   /** What its nodes register with. */
   readonly registration?: Pick<
     NodeAgentOptions,
-    'labels' | 'taints' | 'externalAddress' | 'beforeRegistration' | 'onRefusal'
+    'labels' | 'taints' | 'externalAddress' | 'beforeRegistration' | 'onRefusal' | 'earlierRestarts'
   >;
   /** Absent if pods use only the runtime's own network. */
   readonly network?: NetworkSwitch | 'undecided';

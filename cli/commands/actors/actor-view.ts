@@ -1,11 +1,15 @@
 /** Formats the report on one actor for `troupe actors`. */
+import { isAgentAddress } from '../../../schemas/messages/agent-actor.js';
 import type { OwnedActorReport } from '../../../schemas/messages/admin.js';
 
 export function actorLines(report: OwnedActorReport): string[] {
   const { address, kind, host, shard, epoch, storeGeneration, waiting, restarts, lastError, state } = report;
   const facts: [string, string][] = [
     ['Address', address],
-    ['Kind', kinds[kind]],
+    [
+      'Kind',
+      isAgentAddress(address) ? 'node agent (runs on its node; the host and shard are those of its link)' : kinds[kind],
+    ],
     ['Host', host],
     ['Shard', `${shard} (epoch ${epoch}, store generation ${storeGeneration})`],
     ['Running', formatLiveness(report)],
@@ -23,9 +27,9 @@ const kinds = {
   controller: 'controller (keeps no snapshot)',
 } as const;
 
-function formatLiveness({ kind, isLiving }: OwnedActorReport): string {
+function formatLiveness({ address, kind, isLiving }: OwnedActorReport): string {
   if (isLiving) return 'yes';
-  return kind === 'controller' ? 'no' : 'no (its next message starts it)';
+  return kind === 'controller' || isAgentAddress(address) ? 'no' : 'no (its next message starts it)';
 }
 
 function stateText(state: NonNullable<OwnedActorReport['state']>): string {

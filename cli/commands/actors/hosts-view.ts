@@ -1,6 +1,7 @@
 /** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
 import type { HostsSnapshot } from '../../../schemas/chaos/actors-api.js';
 import type { HostReport, RunningActorReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
+import { isAgentAddress } from '../../../schemas/messages/agent-actor.js';
 import { ageText } from '../../output/age-text.js';
 import { columnsOf } from '../../output/table.js';
 
@@ -22,6 +23,7 @@ export function hostLines(snapshot: HostsSnapshot): string[] {
     '',
     ...columnsOf([typeHead, ...typeRows(snapshot, shards)]),
     ...activeActorLines(shards),
+    ...agentLines(shards),
   ];
 }
 
@@ -91,17 +93,33 @@ function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isP
 /** Lists bidders, auctioneers, node-links and controllers, sorted by restarts and then by queue length. */
 function activeActorLines(shards: readonly OwnedShard[]): string[] {
   const all = shards.flatMap(({ host, epoch, living: here }) => here.map((actor) => ({ ...actor, host, epoch })));
-  const live = [...Map.groupBy(all, ({ address, host }) => `${address} ${host}`).values()]
+  const hosted = all.filter(({ address }) => !isAgentAddress(address));
+  const live = [...Map.groupBy(hosted, ({ address, host }) => `${address} ${host}`).values()]
     .map((instances) => instances.reduce(mergeInstances))
     .sort((a, b) => b.restarts - a.restarts || b.waiting - a.waiting || (a.address < b.address ? -1 : 1));
-  if (live.length === 0) return [];
-  const rows = live.slice(0, activeShownMax).map(activeActorRow);
-  const more = live.length - rows.length;
-  return [
-    '',
-    ...columnsOf([['ACTOR', 'HOST', 'EPOCH', 'WAITING', 'RESTARTS', 'LAST ERROR'], ...rows]),
-    ...(more > 0 ? [`… and ${more} more; use -o json to see all`] : []),
-  ];
+  return shortTable(['ACTOR', 'HOST', 'EPOCH', 'WAITING', 'RESTARTS', 'LAST ERROR'], live.map(activeActorRow));
+}
+
+/** Those that are down come first, and then those with the most restarts. */
+function agentLines(shards: readonly OwnedShard[]): string[] {
+  const agents = shards.flatMap(({ living }) => living.filter(({ address }) => isAgentAddress(address)));
+  const rank = ({ isDown }: RunningActorReport): number => (isDown ? 0 : 1);
+  agents.sort((a, b) => rank(a) - rank(b) || b.restarts - a.restarts || (a.address < b.address ? -1 : 1));
+  return shortTable(['AGENT', 'STATE', 'RESTARTS', 'LAST ERROR'], agents.map(agentRow));
+}
+
+function agentRow({ address, isDown, isUnkillable, restarts, lastError }: RunningActorReport): string[] {
+  const running = isUnkillable ? 'running (earlier release)' : 'running';
+  return [address, isDown ? 'down' : running, String(restarts), errorText(lastError)];
+}
+
+const errorText = (error: string | undefined): string => (error?.split('\n')[0] ?? '<none>').slice(0, 100);
+
+function shortTable(head: string[], all: readonly string[][]): string[] {
+  if (all.length === 0) return [];
+  const rows = all.slice(0, activeShownMax);
+  const more = all.length - rows.length;
+  return ['', ...columnsOf([head, ...rows]), ...(more > 0 ? [`… and ${more} more; use -o json to see all`] : [])];
 }
 
 type ActiveActor = RunningActorReport & { readonly host: string; readonly epoch: number };
@@ -116,8 +134,7 @@ const mergeInstances = (a: ActiveActor, b: ActiveActor): ActiveActor => ({
 });
 
 function activeActorRow({ address, host, epoch, waiting, restarts, lastError }: ActiveActor): string[] {
-  const error = lastError?.split('\n')[0] ?? '<none>';
-  return [address, host, String(epoch), String(waiting), String(restarts), error.slice(0, 100)];
+  return [address, host, String(epoch), String(waiting), String(restarts), errorText(lastError)];
 }
 
 /**
