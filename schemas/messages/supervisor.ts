@@ -28,8 +28,7 @@ export interface PartReport {
 
 export type PartFault =
   /** SIGKILL, after the reply. Of a node, it kills the agent's process and leaves the pods running. */
-  | { readonly action: 'kill'; readonly kind: PartKind; readonly name: string }
-  | TimedPartFault;
+  { readonly action: 'kill'; readonly kind: PartKind; readonly name: string } | TimedPartFault;
 
 /**
  * `power-off` kills a node with all its pods. `cut-off` drops all packets between a node and everything else. Of a

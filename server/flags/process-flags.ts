@@ -244,56 +244,56 @@ export function defineGateway(program: Command): Command {
     );
 }
 
+/** For the simulated nodes of `troupe up --hosts`, each of which has an agent of its own. */
+const exactNameOption = (): Option => new Option('--exact-name').hideHelp();
+
 /** Defines `node` without an action. */
 export function defineNode(program: Command): Command {
-  return (
-    withLogArchiveFlags(
-      withNodeRegistration(
-        withNetworkPluginFlags(withIngressProxyFlags(withClusterFlags(program.command('node'), false))),
-      ),
+  return withLogArchiveFlags(
+    withNodeRegistration(
+      withNetworkPluginFlags(withIngressProxyFlags(withStallLimit(withClusterFlags(program.command('node'), false)))),
+    ),
+  )
+    .description("Run the node agent, which runs this machine's pods")
+    .option(
+      '--data-dir, --data <dir>',
+      'Data directory for pods, volumes and the log',
+      parseDirectory,
+      './.troupe/node',
     )
-      .description("Run the node agent, which runs this machine's pods")
-      .option(
-        '--data-dir, --data <dir>',
-        'Data directory for pods, volumes and the log',
-        parseDirectory,
-        './.troupe/node',
-      )
-      .option(
-        '--control-plane-endpoints <list>',
-        "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
-        (list: string, before?: readonly object[]) => [...(before ?? []), ...list.split(',').map(parseHostAndPort)],
-      )
-      .option(
-        '--kubelet-port <port>',
-        'Serve the kubelet API to authorized clients on this port, usually 10250; nodes that only dial out stay closed (default: 0, closed)',
-        parseKubeletPort,
-      )
-      .addOption(runtimeOption('docker if available'))
-      .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
-      .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
-      .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
-      .option('--no-seccomp-default', seccompHelp)
-      .option('--system-reserved <list>', reservedHelp, addToList)
-      .option('--image-credential-provider-config <file>', providersHelp)
-      .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
-      .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node), addToList)
-      .option('--shutdown-grace-period <duration>', shutdownHelp)
-      .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
-      .option('--dns-upstream <list>', dnsUpstreamHelp, addToList)
-      .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
-      .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
-      .option('--yes', 'Install missing packages without asking', false)
-      // For the simulated nodes of `troupe up --hosts`.
-      .addOption(new Option('--exact-name').hideHelp())
-      .addHelpText(
-        'after',
-        examples('node-agent', [
-          '--bus nats://10.0.0.1:4222',
-          '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
-        ]),
-      )
-  );
+    .option(
+      '--control-plane-endpoints <list>',
+      "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
+      (list: string, before?: readonly object[]) => [...(before ?? []), ...list.split(',').map(parseHostAndPort)],
+    )
+    .option(
+      '--kubelet-port <port>',
+      'Serve the kubelet API to authorized clients on this port, usually 10250; nodes that only dial out stay closed (default: 0, closed)',
+      parseKubeletPort,
+    )
+    .addOption(runtimeOption('docker if available'))
+    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+    .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
+    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
+    .option('--no-seccomp-default', seccompHelp)
+    .option('--system-reserved <list>', reservedHelp, addToList)
+    .option('--image-credential-provider-config <file>', providersHelp)
+    .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
+    .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node), addToList)
+    .option('--shutdown-grace-period <duration>', shutdownHelp)
+    .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
+    .option('--dns-upstream <list>', dnsUpstreamHelp, addToList)
+    .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
+    .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
+    .option('--yes', 'Install missing packages without asking', false)
+    .addOption(exactNameOption())
+    .addHelpText(
+      'after',
+      examples('node-agent', [
+        '--bus nats://10.0.0.1:4222',
+        '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
+      ]),
+    );
 }
 
 function parseListenAddress(text: string): string {

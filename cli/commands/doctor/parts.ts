@@ -1,14 +1,22 @@
 /** Checks the parts of a distributed cluster on this machine. Pure. */
 import type { DistributedStatus } from '../../../fleet/distributed/status-file.js';
-import type { Finding } from '../../../schemas/findings/finding.js';
+import { bad, type Finding, ok, warn } from '../../../schemas/findings/finding.js';
 import { commandLine } from '../../../server/process/command-line.js';
 
-export function partFindings({ parts, faults }: DistributedStatus): Finding[] {
+export const partFindings = (status: DistributedStatus): Finding[] => [
+  stateFinding(status),
+  warn(
+    'purpose',
+    'a cluster with --hosts accepts injected faults, and has no backups',
+    'keep no data in it that you need',
+  ),
+];
+
+function stateFinding({ parts, faults }: DistributedStatus): Finding {
   const about = 'parts';
   const down = parts.filter(({ state }) => state !== 'running').map(({ name, state }) => `${name} is ${state}`);
   const injected = faults.map(({ action, kind, name }) => `${kind} ${name} has the fault ${action}`);
-  if (injected.length > 0)
-    return [{ verdict: 'bad', about, says: [...injected, ...down].join(', '), mend: commandLine('chaos', ['calm']) }];
-  if (down.length > 0) return [{ verdict: 'bad', about, says: down.join(', '), mend: 'see troupe.log in the data directory' }];
-  return [{ verdict: 'ok', about, says: `all ${parts.length} are running` }];
+  if (injected.length > 0) return bad(about, [...injected, ...down].join(', '), commandLine('chaos', ['calm']));
+  if (down.length > 0) return bad(about, down.join(', '), 'see troupe.log in the data directory');
+  return ok(about, `all ${parts.length} are running`);
 }

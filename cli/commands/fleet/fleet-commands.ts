@@ -55,8 +55,9 @@ export function addFleet(program: Command): void {
       'Number of hosts on a non-voting control-plane node (default: one per CPU core)',
       integerUpTo(HOSTS_PER_MACHINE_MAX),
     );
-  withSettings(join, ({ flag }) => isNodeSetting(flag))
-    .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));
+  withSettings(join, ({ flag }) => isNodeSetting(flag)).action(async (token, options) =>
+    (await import('../../../fleet/install/join.js')).join(token, options),
+  );
   withFleetFlag(program.command('run'))
     .description("Run this machine's processes in the foreground, as its systemd unit or container does")
     .addOption(runtimeOption('as at the last start'))
