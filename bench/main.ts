@@ -37,12 +37,22 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
   'node-failure': async () => (await import('./benchmarks/node-failure.js')).nodeFailure,
   federation: async () => (await import('./benchmarks/federation.js')).federation,
+  distributed: async () => (await import('./benchmarks/distributed.js')).distributed,
   rehearsal: async () => (await import('./benchmarks/rehearsal.js')).rehearsal,
   capacity: async () => (await import('./benchmarks/capacity.js')).capacity,
   dashboard: async () => (await import('./benchmarks/dashboard.js')).dashboard,
 };
 /** These need most of a machine's memory or CPU, and run only when they are named. */
-const optional = new Set(['capacity', 'dashboard', 'federation', 'node-failure', 'rehearsal', 'runtimes', 'scale-out']);
+const optional = new Set([
+  'capacity',
+  'dashboard',
+  'distributed',
+  'federation',
+  'node-failure',
+  'rehearsal',
+  'runtimes',
+  'scale-out',
+]);
 
 interface Options {
   readonly write?: true;

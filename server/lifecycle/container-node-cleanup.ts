@@ -1,15 +1,13 @@
 /** `troupe down` for a cluster whose nodes run in containers. The counterpart of NodeCleanup. */
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
-import { nodesInDocker, removeClusterFromDocker } from '../../node-agent/containers/docker-cleanup.js';
 import { Engine } from '../../node-agent/containers/docker/engine.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type Layout, type LayoutNode, nodeIdOf, readLayout } from '../distributed/layout.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import { nodeContainerName } from '../node/container/container-record.js';
-import { NodeContainers } from '../node/container/node-containers.js';
 import { NODE_IMAGE, SERVERS_IMAGE } from '../node/container/node-image.js';
-import { runNodeProcess } from '../node/container/node-process.js';
+import { removeContainerNode } from '../node/container/remove-container-node.js';
 import { removeServerContainers } from '../node/container/server-container.js';
 import { findEngineProblem } from '../node/runtimes/docker-engine.js';
 import { displayPath } from '../process/command-line.js';
@@ -67,24 +65,4 @@ export class ContainerNodeCleanup {
   }
 
   close(): void {}
-}
-
-/** Removes a node's pods and containers. `purges` skips the graceful termination, and deletes the volume. Idempotent. */
-export async function removeContainerNode(
-  docker: DockerAddress,
-  clusterId: string,
-  purges: boolean,
-  progress: Pick<Progress, 'print'>,
-): Promise<void> {
-  const clock = new SystemClock();
-  const containers = new NodeContainers(docker, clusterId, clock);
-  if ((await containers.exist()) || (await nodesInDocker(docker, clusterId, clock)).length > 0) {
-    const isUsable = await containers.ensure(progress).then(
-      () => true,
-      (error: Error) => progress.print(`Removing pods without terminating them gracefully: ${error.message}`),
-    );
-    if (isUsable) await runNodeProcess(containers, purges ? 'kill-pods' : 'stop-pods', progress);
-  }
-  await removeClusterFromDocker({ docker, clusterId, clock, asRoot: async () => {} });
-  await containers.remove(purges);
 }

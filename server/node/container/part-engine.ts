@@ -3,7 +3,6 @@ import type { DockerAddress } from '../../../node-agent/containers/docker-addres
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { EnginePart, PartEvents } from '../../distributed/part-events.js';
-import { removeContainerNode } from '../../lifecycle/container-node-cleanup.js';
 import type { Progress } from '../../process/progress.js';
 import { findEngineProblem } from '../runtimes/docker-engine.js';
 import { DistributedNode, type DistributedNodeDependencies } from './distributed-node.js';
@@ -11,6 +10,7 @@ import { NodeContainers } from './node-containers.js';
 import { packNodeFiles } from './node-files.js';
 import { ensureNodeImage, ensureServersImage } from './node-image.js';
 import { inspectEngine } from './prepare-container-node.js';
+import { removeContainerNode } from './remove-container-node.js';
 import { type ServerCommand, startServerContainer } from './server-container.js';
 
 export class PartEngine {

@@ -20,7 +20,7 @@ export const apiChecks: readonly Check[] = [
   {
     name: 'conformance',
     about:
-      "Kubernetes' 462 conformance specs on two machines with Docker from Debian sid. `--focus REGEX` selects specs, and `--titles` lists them",
+      "Kubernetes' 462 conformance specs on two machines with Docker from Debian sid. `--focus REGEX` selects specs, `--titles` lists them, and `--distributed` runs those for networking on `troupe up --hosts 3 --nodes 3`",
     run: ['test/checks/api/kubernetes-specs/main.ts', 'conformance'],
     ...KUBERNETES_SPECS,
     minutes: 35,

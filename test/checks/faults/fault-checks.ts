@@ -141,6 +141,23 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 2, args: ['4'] },
   },
   {
+    name: 'distributed',
+    about:
+      '`troupe up --hosts` with real containers: both tutorials from the npm package (`tutorial-root`, `tutorial-user`), its `lifecycle` on an imitation of Docker Desktop, and ten minutes of `actor-kills` during rollouts',
+    run: ['test/checks/faults/distributed/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd', 'Debian'],
+    covers: [
+      'fleet/distributed',
+      'server/node/container',
+      'cli/commands/node-container',
+      'node-agent/node/agent-instance.ts',
+      'docs/getting-started/distributed-cluster.md',
+    ],
+    minutes: 30,
+    short: { minutes: 5, args: ['lifecycle'] },
+  },
+  {
     name: 'pod-faults',
     about:
       "On a Docker and a containerd machine: the chaos `tutorial` as written, the `effects` of isolating, dropping packets and freezing, a faulted pod's `lifecycle` and `debugging`, and `expiry` after SIGKILL of the command and the agents",

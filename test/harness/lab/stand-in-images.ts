@@ -89,31 +89,50 @@ async function writeArchive(directory: string, images: readonly StandInImage[], 
   writeFileSync(path.join(directory, 'manifest.json'), JSON.stringify(manifest));
 }
 
-async function loadIntoDocker(machine: LabMachine, archive: Readable): Promise<void> {
+async function loadIntoDocker(docker: Docker, archive: Readable): Promise<void> {
   let output = '';
-  for await (const chunk of await new Docker(machine.docker).loadImage(archive, { quiet: true })) output += chunk;
-  if (output.includes('"error"')) throw new Error(`failed to load images on ${machine.plan.name}: ${output}`);
+  for await (const chunk of await docker.loadImage(archive, { quiet: true })) output += chunk;
+  if (output.includes('"error"')) throw new Error(`failed to load images: ${output}`);
 }
 
+type LoadArchive = (archive: Readable) => Promise<void>;
+
 /** With containerd, the machines' nodes must be running. */
-export async function loadStandInImages(
+export function loadStandInImages(
   images: readonly StandInImage[],
   machines: readonly LabMachine[],
   runtime: LabRuntime,
   progress: Progress,
 ): Promise<void> {
+  const loaderOf =
+    (machine: LabMachine): LoadArchive =>
+    (archive) =>
+      runtime === 'docker' ? loadIntoDocker(new Docker(machine.docker), archive) : machine.importImages(archive);
+  return loadWithEach(images, machines.map(loaderOf), progress);
+}
+
+export const loadStandInImagesInto = (
+  docker: Docker,
+  images: readonly StandInImage[],
+  progress: Progress,
+): Promise<void> => loadWithEach(images, [(archive) => loadIntoDocker(docker, archive)], progress);
+
+async function loadWithEach(
+  images: readonly StandInImage[],
+  loaders: readonly LoadArchive[],
+  progress: Progress,
+): Promise<void> {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-images-'));
   try {
     await writeArchive(directory, images, progress);
-    const load = (machine: LabMachine): Promise<void> => {
+    const load = (loader: LoadArchive): Promise<void> => {
       const tar = spawn('sh', ['-c', 'exec tar -ch -b 512 *'], {
         cwd: directory,
         stdio: ['ignore', 'pipe', 'inherit'],
       });
-      const loading = runtime === 'docker' ? loadIntoDocker(machine, tar.stdout) : machine.importImages(tar.stdout);
-      return loading.finally(() => tar.kill());
+      return loader(tar.stdout).finally(() => tar.kill());
     };
-    await Promise.all(machines.map(load));
+    await Promise.all(loaders.map(load));
   } finally {
     rmSync(directory, { recursive: true });
   }

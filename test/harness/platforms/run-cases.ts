@@ -82,9 +82,13 @@ async function main(names: readonly string[], load: LoadCase): Promise<boolean> 
   return outcomes.every(({ passed }) => passed);
 }
 
-export async function runCases(known: readonly string[], load: LoadCase): Promise<void> {
+export async function runCases(
+  known: readonly string[],
+  load: LoadCase,
+  selected = process.argv.slice(2),
+): Promise<void> {
   try {
-    if (!(await main(selectParts(known, process.argv.slice(2)), load))) process.exitCode = 1;
+    if (!(await main(selectParts(known, selected), load))) process.exitCode = 1;
   } catch (error) {
     progress.print(`troupe: ${describe(error)}`);
     process.exitCode = 1;

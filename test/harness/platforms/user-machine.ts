@@ -26,6 +26,8 @@ export interface User {
   command(...args: string[]): [string, ...string[]];
   /** Returns the standard output and error output. Rejects with them if the command fails. */
   troupe(...args: string[]): Promise<string>;
+  /** The command that runs a script there. `bin` comes first in its PATH. */
+  shell(script: string, bin?: string): string[];
   /** `pid` counts as on the user's machine. */
   signal(name: string, pid: number): Promise<unknown>;
   /** Returns the page, or the error. */
@@ -132,6 +134,15 @@ function createUser(id: number, home: string, entering: readonly string[], docke
     dataDirectory,
     kubectl: new KubectlSession(path.join(dataDirectory, 'admin.kubeconfig'), undefined, network),
     command,
+    shell: (script, bin = '') => [
+      ...entering,
+      ...identity,
+      ...environment,
+      `PATH=${bin && `${bin}:`}/usr/bin`,
+      'sh',
+      '-ec',
+      script,
+    ],
     troupe: (...args) =>
       run('env', command(...args), { timeout: deadlineFor(300_000) }).then(
         ({ stdout, stderr }) => stdout + stderr,

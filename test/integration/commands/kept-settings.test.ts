@@ -85,8 +85,9 @@ async function assertLifetimes(t: ExecutionContext, place: Place, samples: Sampl
 
 test.serial('every setting of `up` has a sample', async (t) => {
   const places = await samplePlaces(t, new Place(t));
-  // It needs a Docker Engine. The platform checks restart such a node without the flag.
-  const sampled = { ...embeddedSamples(places), ...sharedStoreSamples(places), '--node-container': 'on' };
+  // The platform checks restart a node in a container without its flag, and distributed.test.ts a cluster with hosts.
+  const elsewhere = { '--node-container': 'on', '--hosts': '1' };
+  const sampled = { ...embeddedSamples(places), ...sharedStoreSamples(places), ...elsewhere };
   const flags = createUpParser().options.map(({ long }) => long!);
   t.deepEqual(
     flags.filter((flag) => !(flag in sampled) && !hasLifetime(flag, 'command', 'alias')),

@@ -1,7 +1,8 @@
 /**
- * `main.js conformance|further-specs [--focus REGEX] [--sample] [--zones] [--titles]` runs Kubernetes' own end-to-end
+ * `main.js conformance|further-specs [--focus REGEX] [--sample] [--zones] [--distributed] [--titles]` runs Kubernetes' own end-to-end
  * specs, unchanged, on a lab of two machines. `--sample` selects a few quick ones. `--zones` runs those that need
- * several zones, on six machines. `--titles` only prints the selection.
+ * several zones, on six machines.
+ * `--distributed` runs those for networking on `troupe up --hosts`. `--titles` only prints the selection.
  */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -14,11 +15,12 @@ import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { root } from '../../../harness/source-rules.js';
 import { debianRoot } from '../../../harness/platforms/debian-root.js';
 import { NEWER_DOCKER } from '../../../harness/platforms/newer-engine.js';
+import { checkDistributed } from './distributed-target.js';
 import { EXPECTATIONS } from './expectations.js';
 import { judgeSpecs } from './judge-specs.js';
-import { assignZones, prepareLab, WORKER_OPTIONS } from './prepare-lab.js';
+import { assignZones, prepareLab, targetOf, WORKER_OPTIONS } from './prepare-lab.js';
 import { E2E_TEST, GINKGO } from './programs.js';
-import { listSpecs, runSpecs } from './run-specs.js';
+import { listSpecs, runSpecs, type SpecTarget } from './run-specs.js';
 import { batchOf, selectSpecs } from './select-specs.js';
 import { describeImages } from './spec-images.js';
 
@@ -37,7 +39,7 @@ async function main(): Promise<void> {
   const flag = { type: 'boolean', default: false } as const;
   const { values } = parseArgs({
     args,
-    options: { focus: { type: 'string' }, sample: flag, zones: flag, titles: flag },
+    options: { focus: { type: 'string' }, sample: flag, zones: flag, distributed: flag, titles: flag },
   });
   const focus = new RegExp(values.focus ?? '');
   const e2eTest = await buildGoProgram(E2E_TEST, progress);
@@ -48,14 +50,12 @@ async function main(): Promise<void> {
   const kubectl = await progress.step('Providing kubectl', async () => fromCondaForge('kubectl', KUBECTL));
   const images = await describeImages(specs, progress);
   const run = { e2eTest, ginkgo, kubectl, results: path.join(root, 'build', 'kubernetes-specs', list) };
-  const check = async (lab: Lab): Promise<boolean> => {
-    await prepareLab(lab, RUNTIMES[list], specs, images, progress);
-    if (values.zones) assignZones(lab, kubectl);
+  const check = async (target: SpecTarget): Promise<boolean> => {
     rmSync(run.results, { recursive: true, force: true });
     let isPassed = true;
     for (const [name, some] of Map.groupBy(specs, batchOf)) {
       const batch = { ...run, specs: some, results: path.join(run.results, name) };
-      const result = await progress.step(`Running ${some.length} specs`, () => runSpecs(lab, batch, progress));
+      const result = await progress.step(`Running ${some.length} specs`, () => runSpecs(target, batch, progress));
       const verdict = judgeSpecs(some, result, values.zones ? [] : EXPECTATIONS);
       process.stdout.write(`${verdict.lines.join('\n')}\n`);
       isPassed &&= verdict.isPassed;
@@ -63,7 +63,13 @@ async function main(): Promise<void> {
     progress.print(`${isPassed ? 'Passed' : 'Failed'}. The logs and the report are in ${run.results}.`);
     return isPassed;
   };
+  if (values.distributed) return checkDistributed(images, check);
+  const checkLab = async (lab: Lab): Promise<boolean> => {
+    await prepareLab(lab, RUNTIMES[list], specs, images, progress);
+    if (values.zones) assignZones(lab, kubectl);
+    return check(targetOf(lab));
+  };
   // Some specs need privileged containers, which Docker 20 cannot start if the machine withholds a capability.
   const newerRoot = RUNTIMES[list] === 'docker' ? await debianRoot(NEWER_DOCKER, progress) : undefined;
-  await checkInLab(values.zones ? 6 : 2, check, { ...WORKER_OPTIONS, newerRoot, runtimes: [RUNTIMES[list]] });
+  await checkInLab(values.zones ? 6 : 2, checkLab, { ...WORKER_OPTIONS, newerRoot, runtimes: [RUNTIMES[list]] });
 }

@@ -12,6 +12,7 @@ import type { Lab } from '../../../../tools/lab/lab.js';
 import type { LabMachine, LabRuntime, WorkerOptions } from '../../../../tools/lab/lab-machine.js';
 import { loadStandInImages, type StandInImage } from '../../../harness/lab/stand-in-images.js';
 import { cachedDirectory } from '../../../harness/platforms/debian-root.js';
+import type { SpecTarget } from './run-specs.js';
 import { PULLED_IMAGES, REGISTRY } from './spec-images.js';
 
 export const WORKER_OPTIONS: WorkerOptions = {
@@ -67,6 +68,22 @@ async function startRegistries({ controlPlane, machines }: Lab): Promise<void> {
     const output = await text(await docker.getImage(name).push({ authconfig }));
     if (output.includes('"error"')) throw new Error(`failed to push ${name}: ${output.trim().split('\n').at(-1)}`);
   }
+}
+
+export function targetOf({ controlPlane, machines, kubeconfig, network }: Lab): SpecTarget {
+  const logs = [controlPlane, ...machines].map(({ plan, directory }) => [
+    `${plan.name}.log`,
+    path.join(directory, 'log'),
+  ]);
+  return {
+    entering: ['nsenter', '-a', '-t', controlPlane.pid!],
+    directory: controlPlane.directory,
+    kubeconfig,
+    nodes: machines.length,
+    // kubectl uses no HTTP proxy for a loopback address, so the spec of proxies would skip.
+    server: `https://${controlPlaneAddress}:${network.apiPort}`,
+    logs: Object.fromEntries(logs),
+  };
 }
 
 /** Each pair of machines becomes a zone. */

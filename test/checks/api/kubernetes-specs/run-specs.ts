@@ -1,4 +1,4 @@
-/** Lists the specs of e2e.test, and runs some of them on a lab. */
+/** Lists the specs of e2e.test, and runs some of them on a cluster. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -6,10 +6,22 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import type { Progress } from '../../../../server/process/progress.js';
-import { controlPlaneAddress } from '../../../../tools/lab/addresses.js';
-import type { Lab } from '../../../../tools/lab/lab.js';
 import { readSpecs, type SuiteResult } from '../../../harness/programs/ginkgo-report.js';
 import { REGISTRY } from './spec-images.js';
+
+/** The cluster under test, and the machine on which the specs run, which reaches nothing else. */
+export interface SpecTarget {
+  /** The prefix that runs a command on that machine. */
+  readonly entering: readonly string[];
+  /** A directory that it sees. */
+  readonly directory: string;
+  readonly kubeconfig: string;
+  readonly nodes: number;
+  /** Replaces the kubeconfig's server. */
+  readonly server?: string;
+  /** Files to keep with the results, by their names there. */
+  readonly logs: Readonly<Record<string, string>>;
+}
 
 export interface SpecRun {
   readonly specs: readonly string[];
@@ -34,10 +46,10 @@ export async function listSpecs(e2eTest: string): Promise<string[]> {
   return stdout.split('\n').flatMap((line) => /^ {4}\S+ (.+)/.exec(line)?.[1] ?? []);
 }
 
-/** Runs on the control plane's machine, which reaches only the lab. Throws if Ginkgo wrote no report. */
-export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Promise<SuiteResult> {
+/** Throws if Ginkgo wrote no report. */
+export async function runSpecs(target: SpecTarget, run: SpecRun, progress: Progress): Promise<SuiteResult> {
   const { specs, results } = run;
-  const { directory, pid } = lab.controlPlane;
+  const { directory } = target;
   const [report, log] = [path.join(results, 'report.json'), path.join(results, 'specs.log')];
   const [suite, registries] = [path.join(directory, 'e2e.test'), path.join(directory, 'registries.yaml')];
   mkdirSync(results, { recursive: true });
@@ -59,16 +71,15 @@ export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Prom
     '--json-report=report.json',
     `--focus=^Kubernetes e2e suite (\\Q${specs.join('\\E|\\Q')}\\E)$`,
   ];
-  const suiteFlags = ['--provider=skeleton', `--num-nodes=${lab.machines.length}`, `--kubectl-path=${run.kubectl}`];
-  // kubectl uses no HTTP proxy for a loopback address, so the spec of proxies would skip.
-  suiteFlags.push(`--host=https://${controlPlaneAddress}:${lab.network.apiPort}`);
-  const child = spawn('nsenter', ['-a', '-t', pid!, run.ginkgo, ...ginkgoFlags, suite, '--', ...suiteFlags], {
+  const suiteFlags = ['--provider=skeleton', `--num-nodes=${target.nodes}`, `--kubectl-path=${run.kubectl}`];
+  if (target.server) suiteFlags.push(`--host=${target.server}`);
+  const child = spawn('env', [...target.entering, run.ginkgo, ...ginkgoFlags, suite, '--', ...suiteFlags], {
     // Without the user's home and variables, no spec finds an SSH key, a proxy or a cloud's credentials.
     env: {
       PATH: `${path.dirname(run.kubectl)}:${process.env['PATH']}`,
       HOME: directory,
       TMPDIR: directory,
-      KUBECONFIG: lab.kubeconfig,
+      KUBECONFIG: target.kubeconfig,
       KUBE_TEST_REPO_LIST: registries,
     },
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -82,8 +93,7 @@ export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Prom
       progress.print(`  ${finished} of ${specs.length} specs, ${failed} failed`);
   }
   const [code] = await exited;
-  for (const machine of [lab.controlPlane, ...lab.machines])
-    copyFileSync(path.join(machine.directory, 'log'), path.join(results, `${machine.plan.name}.log`));
+  for (const [name, file] of Object.entries(target.logs)) copyFileSync(file, path.join(results, name));
   if (!existsSync(report)) throw new Error(`Ginkgo wrote no report; see ${log}`);
   // Ginkgo also reports the specs outside the focus as skipped, but without a message.
   const reported = readSpecs(report).filter(({ state, message }) => state !== 'skipped' || message !== '');

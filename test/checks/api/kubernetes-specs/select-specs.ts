@@ -29,11 +29,12 @@ export const batchOf = (title: string): string =>
 export function selectSpecs(
   titles: readonly string[],
   list: keyof typeof SAMPLES,
-  { sample = false, zones = false } = {},
+  { sample = false, zones = false, distributed = false } = {},
 ): string[] {
   return titles
     .filter((title) =>
       list === 'conformance' ? title.includes('[Conformance]') : !LEFT_OUT.some((rule) => rule.test(title)),
     )
-    .filter((title) => (!sample || SAMPLES[list].test(title)) && (!zones || ZONAL.test(title)));
+    .filter((title) => (!sample || SAMPLES[list].test(title)) && (!zones || ZONAL.test(title)))
+    .filter((title) => !distributed || title.includes('[sig-network]'));
 }

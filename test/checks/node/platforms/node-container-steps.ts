@@ -128,14 +128,3 @@ export async function checkCommands(user: User): Promise<void> {
 /** The harness keeps kubectl's cache beside the kubeconfig. */
 export const filesLeftBy = ({ dataDirectory }: User): string[] =>
   existsSync(dataDirectory) ? readdirSync(dataDirectory).filter((name) => name !== 'kubectl-cache') : [];
-
-/** Containers, volumes, mounts and network interfaces, for comparing before and after. */
-export async function tracesOn({ docker, onEngineMachine }: UserMachine): Promise<unknown> {
-  const script =
-    "cut -d' ' -f5 /proc/self/mountinfo | grep -e troupe-node -e /pods/ || :; ls /run | grep troupe || :; busybox ip -o link | cut -d: -f2";
-  return {
-    containers: (await docker.listContainers({ all: true })).map(({ Names }) => Names),
-    volumes: (await docker.listVolumes()).Volumes?.map(({ Name }) => Name) ?? [],
-    machine: await onEngineMachine(script),
-  };
-}

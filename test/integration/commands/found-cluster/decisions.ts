@@ -200,6 +200,8 @@ export const decisions: readonly Decision[] = [
     lines: ['reset --dry-run'],
   },
   { first: ['here'], special: 'restores', lines: ['restore BACKUP --dry-run'] },
+  // They need a cluster that was created with --hosts.
+  { accepts: [], lines: ['cluster add host', 'cluster remove host host-1'] },
   { special: 'lists', lines: ['status'] },
   // These flags contradict each other, so it ends before it starts anything.
   { special: 'creates', lines: ['up --demo --no-controllers'] },

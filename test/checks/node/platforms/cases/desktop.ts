@@ -19,8 +19,8 @@ import {
   expectIngress,
   filesLeftBy,
   includes,
-  tracesOn,
 } from '../node-container-steps.js';
+import { tracesOn } from '../../../../harness/platforms/engine-traces.js';
 import type { Platform } from '../../../../harness/platforms/platform.js';
 import { startUserMachine, type User, type UserMachine } from '../../../../harness/platforms/user-machine.js';
 

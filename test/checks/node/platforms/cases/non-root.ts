@@ -11,8 +11,8 @@ import {
   expectIngress,
   filesLeftBy,
   includes,
-  tracesOn,
 } from '../node-container-steps.js';
+import { tracesOn } from '../../../../harness/platforms/engine-traces.js';
 import type { Platform, PlatformContext } from '../../../../harness/platforms/platform.js';
 import { startUserMachine, type User } from '../../../../harness/platforms/user-machine.js';
 import { shellWord } from '../../../../../schemas/text/shell-word.js';

@@ -1,0 +1,186 @@
+/** A user of Docker Desktop, who has neither NATS nor Redis, grows, breaks, restarts and removes a distributed cluster. */
+import assert from 'node:assert/strict';
+import type { Pod } from '../../../../schemas/meta/object.js';
+import { TEST_IMAGE } from '../../../harness/cluster/images.js';
+import { until } from '../../../harness/deadlines.js';
+import { tracesOn } from '../../../harness/platforms/engine-traces.js';
+import type { Platform } from '../../../harness/platforms/platform.js';
+import { startUserMachine, type User, type UserMachine } from '../../../harness/platforms/user-machine.js';
+import { apply, listProcesses, readItems, runShell, WEB_URL, webApplication } from './user-steps.js';
+
+const WAIT_MS = 120_000;
+const HIDE_SERVERS =
+  'for file in /usr/*bin/nats-server /usr/*bin/redis-server /usr/local/*bin/*-server; do [ ! -f $file ] || mount --bind /dev/null $file; done';
+
+interface Status {
+  readonly process: number;
+  readonly distributed: { readonly parts: readonly { name: string; state: string; restarts: number }[] };
+}
+
+export const platform: Platform = {
+  summary: 'an engine on another machine, which also runs NATS and Redis',
+  async run(context) {
+    const { progress } = context;
+    const machine = await startUserMachine(context, 'desktop');
+    const { user } = machine;
+    assert.deepEqual(await runShell(machine.root, HIDE_SERVERS), { code: 0, output: '' });
+    const before = await tracesOn(machine);
+    await progress.step('Starting the cluster', async () => {
+      assert.match(await user.troupe('up', '--hosts', '2', '--nodes', '3', '--detach'), /image troupe\/servers/);
+      await apply(user, webApplication(3));
+      await untilAllAnswer(user, 3);
+    });
+    await progress.step('Killing each kind of process', () => killProcesses(user));
+    await progress.step('Cutting off a node', () => cutOffNode(user));
+    await progress.step('Powering off a node with a volume', () => powerOffNode(machine));
+    await progress.step('Removing that node', () => removeNode(machine));
+    await progress.step('A restart and SIGKILL keep the pods', () => keepPods(machine));
+    await progress.step('troupe down keeps the data', async () => {
+      await user.troupe('down');
+      assert.deepEqual(await machine.docker.listContainers({ all: true }), []);
+      assert.match(await user.troupe('up', '--detach'), /2 hosts, a gateway and 2 nodes/);
+      await untilAllAnswer(user, 3);
+    });
+    await progress.step('troupe down --purge after SIGKILL, while a node is off', async () => {
+      await user.troupe('chaos', 'power-off', 'node/node-1', '--for', '5m');
+      await killSupervisor(machine);
+      await user.troupe('down', '--purge');
+      assert.deepEqual(await tracesOn(machine), before);
+    });
+    await progress.step('troupe test-cluster', async () => {
+      const flags = ['--hosts', '2', '--nodes', '2', '--runtime', 'docker'];
+      const troupe = user.command().slice(-2);
+      assert.match(
+        await user.troupe('test-cluster', ...flags, ...troupe, 'k', 'get', 'nodes'),
+        /node-1 +Ready[^]*node-2 +Ready/,
+      );
+      assert.deepEqual(await listProcesses(machine.root), []);
+      assert.deepEqual(await tracesOn(machine), before);
+    });
+  },
+};
+
+const readStatus = async (user: User): Promise<Status> => JSON.parse(await user.troupe('status', '-o', 'json'))[0];
+
+const readPods = async (user: User): Promise<Pod[]> => readItems<Pod>(user, 'pods', '-l', 'app=web');
+
+/** Each pod answers with its name, and they are on different nodes. */
+async function untilAllAnswer(user: User, count: number): Promise<void> {
+  const answers = new Set<string>();
+  const collect = async (): Promise<number> => {
+    const page = await user.request(WEB_URL);
+    if (page.startsWith('web-')) answers.add(page);
+    return answers.size;
+  };
+  await until(collect, (size) => size >= count, WAIT_MS);
+}
+
+async function killProcesses(user: User): Promise<void> {
+  const targets = {
+    nats: 'nats',
+    redis: 'redis',
+    gateway: 'gateway-1',
+    'host/host-1': 'host-1',
+    'agent/node-1': 'node-1',
+  };
+  for (const [target, name] of Object.entries(targets)) {
+    await user.troupe('k', 'create', 'configmap', `before-${name}`);
+    await until(
+      () => user.troupe('chaos', 'kill', target).catch(String),
+      (text) => text.includes('killed'),
+      WAIT_MS,
+    );
+    const isBack = ({ distributed }: Status): boolean =>
+      distributed.parts.some((part) => part.name === name && part.state === 'running' && part.restarts > 0);
+    await until(() => readStatus(user), isBack, WAIT_MS);
+    await until(
+      () => user.troupe('k', 'create', 'configmap', `after-${name}`).catch(String),
+      (text) => /created|already/.test(text),
+      WAIT_MS,
+    );
+    await user.troupe('k', 'get', 'configmap', `before-${name}`);
+  }
+  const restarts = (await readPods(user)).map(({ status }) => status?.containerStatuses?.[0]?.restartCount);
+  assert.deepEqual(restarts, [0, 0, 0]);
+}
+
+async function cutOffNode(user: User): Promise<void> {
+  const pods = await readPods(user);
+  const target = pods.find(({ spec }) => spec.nodeName === 'node-2')!;
+  const client = pods.find(({ spec }) => spec.nodeName !== 'node-2')!;
+  const url = `http://${target.status?.podIP}:8080/`;
+  const request = (): Promise<string> =>
+    user.troupe('k', 'exec', client.metadata.name, '--', 'timeout', '2', 'wget', '-qO-', url).catch(() => 'no answer');
+  assert.equal((await request()).trim(), target.metadata.name);
+  await user.troupe('chaos', 'cut-off', 'node/node-2', '--for', '5m');
+  assert.equal(await request(), 'no answer');
+  await assert.rejects(user.troupe('chaos', 'kill', 'actor/node-agent/node-2'), /cannot kill/);
+  await assert.rejects(user.troupe('cluster', 'remove', 'node', 'node-2'), /has a fault/);
+  await user.troupe('chaos', 'calm');
+  await until(request, (page) => page.trim() === target.metadata.name, WAIT_MS);
+}
+
+async function powerOffNode({ user, docker }: UserMachine): Promise<void> {
+  const readData = (): Promise<string> => user.troupe('k', 'exec', 'db', '--', 'cat', '/data/starts').catch(String);
+  await apply(user, databaseOn('node-3'));
+  await until(readData, (text) => text === 'start\n', WAIT_MS);
+  await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '10s');
+  assert.deepEqual(await docker.listContainers({ filters: { label: ['io.troupe.node=node-3'] } }), []);
+  await until(readData, (text) => text === 'start\nstart\n', WAIT_MS);
+}
+
+function databaseOn(node: string): object {
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const command = ['sh', '-c', 'trap exit TERM; echo start >> /data/starts; sync; sleep 3600 & wait'];
+  const spec = {
+    nodeSelector: { 'kubernetes.io/hostname': node },
+    containers: [{ name: 'db', image: TEST_IMAGE, command, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }],
+  };
+  const items = [
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec: claim },
+    { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'db' }, spec },
+  ];
+  return { apiVersion: 'v1', kind: 'List', items };
+}
+
+async function removeNode({ user, docker }: UserMachine): Promise<void> {
+  const countVolumes = async (): Promise<number> => (await docker.listVolumes()).Volumes.length;
+  const volumes = await countVolumes();
+  await assert.rejects(user.troupe('cluster', 'remove', 'node', 'node-3'), /default\/data.*nothing was changed/);
+  assert.match(await user.troupe('cluster', 'remove', 'node', 'node-3', '--yes'), /node\/node-3 removed/);
+  assert.equal(await countVolumes(), volumes - 1);
+  assert.doesNotMatch(await user.troupe('k', 'get', 'nodes'), /node-3/);
+  await untilAllAnswer(user, 3);
+}
+
+async function keepPods(machine: UserMachine): Promise<void> {
+  const { user, docker } = machine;
+  const listIds = async (): Promise<string[]> =>
+    (await docker.listContainers({ filters: { label: ['io.kubernetes.container.name=web'] } }))
+      .map(({ Id }) => Id)
+      .sort();
+  const ids = await until(listIds, ({ length }) => length === 3, WAIT_MS);
+  await user.troupe('restart');
+  await killSupervisor(machine);
+  await user.troupe('up', '--detach');
+  await untilAllAnswer(user, 3);
+  assert.deepEqual(await listIds(), ids);
+}
+
+/** Returns once none of its processes is left, on either machine. */
+async function killSupervisor({ user, root, onEngineMachine }: UserMachine): Promise<void> {
+  await user.signal('KILL', (await readStatus(user)).process);
+  await until(
+    () => listProcesses(root),
+    ({ length }) => length === 0,
+    WAIT_MS,
+  );
+  const inEngine =
+    "grep -las -e 'distributed-agen[t]' -e 'nats-serve[r]' -e 'redis-serve[r]' /proc/[0-9]*/cmdline || :";
+  await until(
+    () => onEngineMachine(inEngine),
+    (found) => found === '',
+    WAIT_MS,
+  );
+}
