@@ -96,7 +96,7 @@ withServers('a start that cannot work gets one line, and leaves nothing', async 
     [['--api', `127.0.0.1:${(taken.address() as AddressInfo).port}`], /it is in use; choose another with --api/],
     [['--node-shapes', 'shapes.yaml'], /--node-shapes does not work/],
     [
-      ['--detach', '--nodes', '0', '--api', '127.0.0.1:0', '--token-auth-file', 'missing.csv'],
+      ['--detach', '--api', '127.0.0.1:0', '--token-auth-file', 'missing.csv'],
       /gateway-1 did not start: .*missing\.csv/,
     ],
   ];
