@@ -8,7 +8,7 @@ export interface Memory {
 }
 
 /** Each node has routes to all others, and the supervisor polls each. */
-export const NODES_MAX = 32;
+const NODES_MAX = 32;
 
 const MEGABYTE = 1_000_000;
 /** A process with a few pods takes about this much. NATS, Redis and the supervisor together count as one. */

@@ -1,10 +1,13 @@
 /** What the supervisor keeps for each node: its uplink, its containers, and its ports on localhost. */
 import type { Socket } from 'node:net';
+import path from 'node:path';
 import { sleep } from '../../runtime/process/clock.js';
-import { distributedPath, type LayoutNode, nodeIdOf } from '../../server/distributed/layout.js';
+import { tryReadDirectory } from '../../runtime/process/try-read.js';
+import { distributedDirectory, distributedPath, type LayoutNode, nodeIdOf } from '../../server/distributed/layout.js';
 import type { DistributedNode } from '../../server/node/container/distributed-node.js';
 import { LoopbackPorts } from '../../server/node/container/loopback-ports.js';
 import type { Isolation } from '../../server/node/container/messages.js';
+import { eventLogFile, excessEventLogFile } from '../../server/process/event-log.js';
 import { fileLogger } from '../../server/process/file-logger.js';
 import type { ProcessPorts } from '../../server/process/process-ports.js';
 import type { ClusterPlan } from './plan-cluster.js';
@@ -18,6 +21,8 @@ export interface OpenNode extends LayoutNode {
 }
 
 const PORTS_POLL_MS = 250;
+const NODE_LOG = 'node.log';
+const HOST_LOGS = ['host.log', eventLogFile, excessEventLogFile];
 
 export class NodeSet {
   readonly #nodes = new Map<string, OpenNode>();
@@ -50,8 +55,15 @@ export class NodeSet {
     const { dataDirectory, engine, hasRealNodes } = this.plan;
     const uplink = new Uplink(this.plan.ports.nats);
     const busPort = await uplink.listen();
-    const logger = fileLogger(distributedPath(dataDirectory, name, 'node.log'));
-    const deps = { clock: this.ports.clock, logger, dataDirectory, busPort, isolation: () => this.#isolationOf(name) };
+    const logger = fileLogger(distributedPath(dataDirectory, name, NODE_LOG));
+    const deps = {
+      clock: this.ports.clock,
+      logger,
+      dataDirectory,
+      busPort,
+      isolation: () => this.#isolationOf(name),
+      archivedLogs: () => this.#archivedLogsOf(name),
+    };
     const container = hasRealNodes ? engine!.openNode(nodeIdOf(this.clusterId, name), deps) : undefined;
     this.#nodes.set(name, { ...node, uplink, busPort, container });
   }
@@ -89,6 +101,16 @@ export class NodeSet {
     if (groups.length === 0) return undefined;
     const isReached = (other: string): boolean => other !== name && groups.every((group) => group.includes(other));
     return [...this.#nodes.values()].flatMap((other) => (isReached(other.name) && other.container?.address) || []);
+  }
+
+  /** The first node outside the sites also archives the control plane's logs and Events. */
+  #archivedLogsOf(name: string): string[] {
+    const inPart = (part: string, file: string): string => path.join(distributedDirectory, part, file);
+    const own = inPart(name, NODE_LOG);
+    if (this.#nodes.values().find(({ site }) => site === undefined)?.name !== name) return [own];
+    const hosts = tryReadDirectory(distributedPath(this.plan.dataDirectory)).filter((part) => part.startsWith('host-'));
+    const ofHosts = hosts.flatMap((host) => HOST_LOGS.map((file) => inPart(host, file)));
+    return [own, 'troupe.log', 'gateway.log', ...ofHosts];
   }
 
   async #offerPorts(): Promise<void> {

@@ -14,6 +14,9 @@ import { displayPath } from '../process/command-line.js';
 import type { Progress } from '../process/progress.js';
 import { findRunningOriginal } from './twin-cluster.js';
 
+/** With several nodes, one step stands for these. */
+const ROUTINE_LINE = /^(Removing containers|Removed \d)/;
+
 export class ContainerNodeCleanup {
   /** The data directory has no files of pods, so this needs no privileges. */
   readonly asRoot = performRootTask;
@@ -45,24 +48,30 @@ export class ContainerNodeCleanup {
       await progress.step("Removing the node's container", () =>
         removeContainerNode(docker, clusterId, purges, progress),
       );
-    const images = layout?.servers === 'engine' ? [SERVERS_IMAGE, NODE_IMAGE] : [NODE_IMAGE];
-    if (purges)
-      progress.print(
-        `Kept ${images.join(' and ')} for other clusters; \`docker rmi ${images.join(' ')}\` deletes ${images.length > 1 ? 'them' : 'it'}.`,
-      );
-    else if (layout) progress.print(`Persistent data is kept in the Docker volumes troupe-*-${clusterId}*.`);
-    else progress.print(`Persistent volumes and logs are kept in the Docker volume ${nodeContainerName(clusterId)}.`);
+    progress.print(purges ? describeKeptImages(layout) : describeKeptVolumes(clusterId, layout));
   }
 
   async #removeDistributed(clusterId: string, { nodes }: Layout, purges: boolean): Promise<void> {
     const { docker, progress } = this;
     const removeNode = ({ name }: LayoutNode): Promise<void> =>
       removeContainerNode(docker, nodeIdOf(clusterId, name), purges, {
-        print: (line) => progress.print(`${name}: ${line}`),
+        print: (line) => void (ROUTINE_LINE.test(line) || progress.print(`${name}: ${line}`)),
       });
     await progress.step('Removing the nodes', () => Promise.all(nodes.map(removeNode)));
     await removeServerContainers(new Engine(docker, new SystemClock()), clusterId, purges);
   }
 
   close(): void {}
+}
+
+function describeKeptImages(layout: Layout | undefined): string {
+  if (layout?.servers === 'engine')
+    return `Kept two images for other clusters; \`docker rmi ${SERVERS_IMAGE} ${NODE_IMAGE}\` deletes them.`;
+  return `Kept the image ${NODE_IMAGE} for other clusters; \`docker rmi ${NODE_IMAGE}\` deletes it.`;
+}
+
+function describeKeptVolumes(clusterId: string, layout: Layout | undefined): string {
+  if (!layout) return `Persistent volumes and logs are kept in the Docker volume ${nodeContainerName(clusterId)}.`;
+  const data = layout.servers === 'engine' ? "Persistent volumes, logs and Redis's data" : 'Persistent volumes and logs';
+  return `${data} are kept in the Docker volumes whose names contain ${clusterId}.`;
 }

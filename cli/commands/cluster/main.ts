@@ -10,7 +10,7 @@ import { silentLogger } from '../../../runtime/process/logger.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { isUnmanaged } from '../../../schemas/workloads/drain-rules.js';
 import { readLayout } from '../../../server/distributed/layout.js';
-import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { commandLine, dataFlag, followUpLine } from '../../../server/process/command-line.js';
 import { processPorts } from '../../../server/process/process-ports.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -98,7 +98,7 @@ function assertReachable(name: string, { parts, faults }: Cluster): void {
   const site = parts.find((part) => part.name === name)?.site;
   if (faults.some((fault) => fault.name === (fault.kind === 'site' ? site : name)))
     throw new Error(
-      `${name} has a fault, so its pods cannot be evicted: end it with \`${commandLine('chaos', ['calm'])}\``,
+      `${name} has a fault, so its pods cannot be evicted: end it with \`${followUpLine('chaos', ['calm'])}\``,
     );
 }
 

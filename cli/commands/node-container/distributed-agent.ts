@@ -11,6 +11,7 @@ import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-label
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { type NodeOptions, runNode } from '../../../server/cluster/node.js';
 import { defineNode } from '../../../server/flags/process-flags.js';
+import { LogMirror, type LogPiece } from '../../../server/node/container/log-mirror.js';
 import type {
   DistributedNodePollReply,
   DistributedNodeStart,
@@ -56,6 +57,9 @@ export class DistributedAgent {
     );
     link.handle('poll', (isolation: Isolation) => this.#poll(isolation));
     link.handle('start', (start: DistributedNodeStart) => this.#start(start));
+    const mirror = this.opening.then(({ dataDirectory }) => new LogMirror(dataDirectory));
+    mirror.catch(() => {}); // The first poll reports it.
+    link.handle('mirror', async (pieces: readonly LogPiece[]) => (await mirror).append(pieces));
     link.handle('stop', stopProcess);
     // No fault outlasts the supervisor.
     void link.closed.then(() => this.#rules.apply(undefined)).then(stopProcess, stopProcess);

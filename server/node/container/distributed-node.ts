@@ -14,6 +14,7 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import type { EnginePart, PartEvents } from '../../distributed/part-events.js';
 import type { ProcessPorts } from '../../process/process-ports.js';
 import { openMachineLogins } from '../machine-logins.js';
+import { type LogCursors, readLogPieces } from './log-mirror.js';
 import type { BridgeAddress, DistributedNodePollReply, DistributedNodeStart, Isolation } from './messages.js';
 import type { NodeContainers } from './node-containers.js';
 import { startNodeProcess } from './node-process.js';
@@ -23,6 +24,8 @@ export interface DistributedNodeDependencies extends Pick<ProcessPorts, 'clock' 
   /** The loopback port through which the agent reaches NATS. */
   readonly busPort: number;
   readonly isolation: () => Isolation;
+  /** The files, relative to the data directory, that this node's log archive takes. */
+  readonly archivedLogs: () => readonly string[];
 }
 
 type AgentStart = Omit<DistributedNodeStart, 'clientHost'>;
@@ -127,9 +130,11 @@ export class DistributedNode {
   }
 
   async #pollUntilClosed(link: Link): Promise<never> {
-    for (;;) {
-      await sleep(this.deps.clock, POLL_MS);
+    const { clock, dataDirectory, archivedLogs } = this.deps;
+    for (let cursors = await link.call<LogCursors>('mirror', []); ; await sleep(clock, POLL_MS)) {
       await this.#poll(link);
+      const pieces = readLogPieces(dataDirectory, cursors, archivedLogs());
+      if (pieces.length > 0) cursors = await link.call<LogCursors>('mirror', pieces);
     }
   }
 

@@ -16,6 +16,7 @@ interface LogCursor {
 export type LogCursors = Readonly<Record<string, LogCursor>>;
 
 export interface LogPiece {
+  /** Relative to the data directory. The container appends files of the same base name to one. */
   readonly name: string;
   /** Whole lines, unless one exceeds the size of a piece. */
   readonly bytes: Uint8Array;
@@ -27,8 +28,8 @@ const PIECE_BYTES_MAX = 1_024 * 1_024;
 const CURSORS_FILE = 'mirrored-logs.json';
 
 /** Returns what has been written since the cursors. A file that was rotated meanwhile is finished first. */
-export function readLogPieces(directory: string, cursors: LogCursors): LogPiece[] {
-  return MIRRORED.flatMap((name) => {
+export function readLogPieces(directory: string, cursors: LogCursors, names: readonly string[] = MIRRORED): LogPiece[] {
+  return names.flatMap((name) => {
     const [file, cursor] = [path.join(directory, name), cursors[name]];
     const [rotated, current] = [`${file}.1`, file].map((candidate) => {
       const stats = statSync(candidate, { throwIfNoEntry: false, bigint: true });
@@ -67,7 +68,7 @@ export class LogMirror {
   append(pieces: readonly LogPiece[]): LogCursors {
     try {
       for (const { name, bytes, next } of pieces) {
-        const file = path.join(this.directory, name);
+        const file = path.join(this.directory, path.basename(name));
         rotateLog(file);
         appendFileSync(file, bytes);
         this.#cursors = { ...this.#cursors, [name]: next };

@@ -27,7 +27,7 @@ const UNTIL_INPUT_ENDS = 'exec 3<&0; { cat <&3 >/dev/null; kill 1; } & exec "$@"
 
 const containerNameOf = (clusterId: string, server: string): string => `troupe-${server}-${clusterId}`;
 
-export const redisVolumeOf = (clusterId: string): string => containerNameOf(clusterId, 'redis');
+const redisVolumeOf = (clusterId: string): string => containerNameOf(clusterId, 'redis');
 
 export function startServerContainer(
   engine: Engine,

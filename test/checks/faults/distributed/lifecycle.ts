@@ -31,6 +31,10 @@ export const platform: Platform = {
       await untilAllAnswer(user, 3);
     });
     await progress.step('Killing each kind of process', () => killProcesses(user));
+    await progress.step("Searching the hosts' logs and Events", async () => {
+      await until(() => user.troupe('logs', '--system', '--grep', 'starting host'), (text) => text.includes('starting host'), WAIT_MS);
+      assert.match(await user.troupe('logs', '--events'), /Scheduled/);
+    });
     await progress.step('Cutting off a node', () => cutOffNode(user));
     await progress.step('Powering off a node with a volume', () => powerOffNode(machine));
     await progress.step('Removing that node', () => removeNode(machine));
