@@ -1,5 +1,5 @@
 import type { ReactElement } from 'react';
-import type { Condition } from '../../schemas/meta/object.js';
+import type { Condition, Pod } from '../../schemas/meta/object.js';
 import type { Target } from '../actions/target.js';
 import { Age } from '../ui/age.js';
 import { type Fact, Facts, Labels } from '../ui/facts.js';
@@ -8,6 +8,7 @@ import { Status, type Tone } from '../ui/status.js';
 import { Text } from '../ui/text.js';
 import { Containers } from './containers.js';
 import { DataEntries } from './data-entries.js';
+import { PodFaultNotice } from './fault-notice.js';
 import { LAST_APPLIED } from './last-applied.js';
 import { itemsOf, podSpecOf } from './references.js';
 import { PodList, Relations } from './relations.js';
@@ -18,7 +19,7 @@ import { UsageSection } from './claim-usage.js';
 
 /** Columns that the header or another section shows. */
 const SHOWN_ELSEWHERE = new Set(['Name', 'Age', 'Created At', 'Status', 'Containers', 'Images', 'Node', 'Data']);
-const BAD_IF_TRUE = /Pressure$|Unavailable$|Fail|Error|Degraded|Stalled|Conflicted|^DisruptionTarget$/;
+const BAD_IF_TRUE = /Pressure$|Unavailable$|Fail|FaultInjected$|Error|Degraded|Stalled|Conflicted|^DisruptionTarget$/;
 const NEITHER_GOOD_NOR_BAD = /^(ScalingLimited|Suspended|Terminating|Reconciling)$/;
 const ANNOTATION_LENGTH_MAX = 400;
 
@@ -46,6 +47,7 @@ export function Summary({ target }: { target: Target }): ReactElement {
             {finalizers.length > 0 && <Text>{`Waiting for the finalizers ${finalizers.join(', ')}.`}</Text>}
           </Notice>
         )}
+        {kind.type === 'pods' && <PodFaultNotice pod={object as Pod} />}
         <Facts items={facts} />
       </div>
       {podSpecOf(object) && <Containers object={object} />}

@@ -115,6 +115,15 @@ const SCREENS: readonly Screen[] = [
     component: lazyComponent(async () => (await import('../screens/actors/actors-screen.js')).ActorsScreen),
   },
   {
+    title: 'Experiments',
+    path: '/experiments',
+    icon: 'experiments',
+    key: 'x',
+    component: lazyComponent(
+      async () => (await import('../screens/experiments/experiments-screen.js')).ExperimentsScreen,
+    ),
+  },
+  {
     title: 'Cluster',
     path: '/cluster',
     icon: 'cluster',

@@ -25,6 +25,7 @@ export const problemReasons = {
   UnknownMachine: ['UnknownMachine', 'critical'],
   UnknownVolumes: ['UnknownVolumes', 'warning'],
   LimitsNotEnforced: ['LimitsNotEnforced', 'warning'],
+  FaultInjected: ['FaultInjected', 'warning'],
   OOMKilled: ['KubeContainerOOMKilled', 'critical'],
   CrashLoop: ['KubePodCrashLooping', 'critical'],
   ImagePullFailed: ['KubeContainerWaiting', 'critical'],

@@ -1,5 +1,7 @@
 /** Summarizes the state of any object in one word, and judges whether it needs attention. Pure. */
-import type { Condition, KubeObject } from '../meta/object.js';
+import { activePodFaults } from '../chaos/active-pod-faults.js';
+import type { PodFaultAction } from '../chaos/pod-faults-api.js';
+import type { Condition, KubeObject, Pod } from '../meta/object.js';
 import { isObserved, podCountsOf } from '../workloads/rollout-progress.js';
 import { isStopped, STOPPED_REPLICAS } from '../stacks/service-actions.js';
 
@@ -21,6 +23,11 @@ const WORDS: Readonly<Record<Health, string>> = {
 };
 const HEALTH_BY_WORD = new Map(HEALTHS.flatMap((health) => WORDS[health].split(' ').map((word) => [word, health])));
 const POD_STARTING = /^(Pending|ContainerCreating|PodInitializing|Terminating|SchedulingGated|Init:\d+\/\d+)$/;
+const FAULT_STATUSES: Readonly<Record<PodFaultAction, string>> = {
+  isolate: 'Isolated',
+  'drop-packets': 'LosingPackets',
+  freeze: 'Frozen',
+};
 /** The conditions that summarize a custom resource, by convention. */
 const SUMMARY_CONDITIONS = ['Ready', 'Available', 'Programmed', 'Established', 'Accepted'];
 /** A custom resource's status can be any text. */
@@ -33,11 +40,16 @@ function conditionOf(object: KubeObject, type: string): Condition | undefined {
   return Array.isArray(conditions) ? conditions.find((condition) => condition?.type === type) : undefined;
 }
 
+/** A status is computed once for each state of the pod, so a fault counts until the pod's node reports its end. */
+function runningPodStatus(pod: KubeObject, status: string): ObjectStatus {
+  const [fault] = activePodFaults(pod as Pod, 0);
+  if (fault) return { status: FAULT_STATUSES[fault.action], health: 'warning' };
+  if (conditionOf(pod, 'Ready')?.status === 'True') return { status, health: 'ok' };
+  return { status: 'NotReady', health: 'warning' };
+}
+
 function podStatus(pod: KubeObject, status: string): ObjectStatus {
-  if (status === 'Running' || status === 'NotReady')
-    return conditionOf(pod, 'Ready')?.status === 'True'
-      ? { status, health: 'ok' }
-      : { status: 'NotReady', health: 'warning' };
+  if (status === 'Running' || status === 'NotReady') return runningPodStatus(pod, status);
   if (status === 'Completed' || status === 'Succeeded') return { status, health: 'neutral' };
   if (status === 'Pending' && conditionOf(pod, 'PodScheduled')?.reason === 'Unschedulable')
     return { status: 'Unschedulable', health: 'warning' };

@@ -11,6 +11,7 @@ import { ClusterObserver } from './cluster-observer.js';
 import { killPod } from './kill-pod.js';
 import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
 import type { PodFaults } from './pod-faults.js';
+import type { RunTimeline } from './record/run-timeline.js';
 import { type Check, type FaultRecord, judgeExperiment, type RunReport } from './report.js';
 import { type Probe, SteadyStateMonitor } from './steady-state/monitor.js';
 
@@ -26,6 +27,8 @@ export interface RunDependencies {
   readonly namespace: string;
   /** Present for an experiment. */
   readonly probes: readonly Probe[] | undefined;
+  /** Present for an experiment. */
+  readonly timeline: RunTimeline | undefined;
   readonly print: (line: string) => void;
 }
 
@@ -66,7 +69,7 @@ export class ChaosRun {
     // An experiment that only targets pods needs no permission outside its namespace.
     if (!probes || load || !actionsOf(plan).every(targetsPods)) this.#observer = new ClusterObserver(admin, load);
     const listener = { onChange: (line: string) => this.#log(line), onViolation: (why: string) => this.#fail(why) };
-    if (probes) this.#monitor = new SteadyStateMonitor(probes, new SystemClock(), listener);
+    if (probes) this.#monitor = new SteadyStateMonitor(probes, new SystemClock(), listener, deps.timeline?.addSample);
   }
 
   /** Throws a one-line Error if the cluster does not accept the plan's faults. Nothing was injected then. */
@@ -89,7 +92,9 @@ export class ChaosRun {
     if (notSteady !== undefined) return this.#report(0, notSteady);
     if (this.#monitor) deps.print('The steady state holds. Injecting the faults.');
     this.#startedMs = performance.now();
+    deps.timeline?.beginFaults(schedule, this.#done);
     await this.#followPlan(schedule);
+    deps.timeline?.endFaults();
     const lastedMs = this.#sinceStart();
     await this.#recover();
     return this.#report(lastedMs);
@@ -201,6 +206,7 @@ export class ChaosRun {
     if (this.#failure.signal.aborted) return;
     this.#log(`stopping the run: ${reason}`);
     this.#failure.abort(reason);
+    this.deps.timeline?.fail(reason);
   }
 
   async #waitUntil(atMs: number): Promise<void> {

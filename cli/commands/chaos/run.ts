@@ -12,6 +12,8 @@ import { ChaosRun } from './chaos-run.js';
 import { handleInterrupt } from './interrupt.js';
 import { actionsOf, type Plan, parsePlan } from './plan.js';
 import { PodFaults } from './pod-faults.js';
+import type { RunRecorder } from './record/run-recorder.js';
+import { startRecording } from './record/start-recording.js';
 import { exitCodeOf, reportLines } from './report.js';
 import { createProbes } from './steady-state/probes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -29,6 +31,7 @@ export async function run(options: RunOptions): Promise<void> {
   const progress = new Progress();
   const interrupt = handleInterrupt(progress);
   let client: ClusterClient | undefined;
+  let recorder: RunRecorder | undefined;
   try {
     client = await clientFor(options, plan, progress);
     const namespace = plan.namespace ?? client?.namespace ?? 'default';
@@ -37,11 +40,14 @@ export async function run(options: RunOptions): Promise<void> {
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => void stderr.line(line);
     const deps = { admin, isOverNats: options.bus !== undefined, client, podFaults, namespace, probes, print };
-    const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();
+    recorder = probes && startRecording({ name: plan.name, seed }, probes, client!, namespace);
+    const report = await new ChaosRun(plan, seed, { ...deps, timeline: recorder?.timeline }, interrupt.signal).run();
+    if (report.experiment) recorder?.timeline.finish(report.experiment);
     const lines = options.output === 'json' ? jsonLinesOf(report) : ['', ...reportLines(report)];
     stdout.lines(lines);
     process.exitCode = exitCodeOf(report);
   } finally {
+    await recorder?.stop();
     interrupt.stop();
     client?.close();
     await admin.close();

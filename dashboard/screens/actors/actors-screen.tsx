@@ -1,20 +1,24 @@
 import type { ReactElement } from 'react';
 import type { HostItem, HostSummary, ShardGroup } from '../../../schemas/chaos/actors-api.js';
 import { Card, Stat, Stats } from '../../ui/card.js';
-import { Grid, Page } from '../../ui/page.js';
+import { Grid, Page, Stack } from '../../ui/page.js';
 import { ErrorState, Forbidden, Loading, Notice } from '../../ui/states.js';
 import { Text } from '../../ui/text.js';
 import { ActorTable } from './actor-table.js';
 import { HostCard } from './host-card.js';
 import { KillButton } from './kill-button.js';
+import { MovesCard } from './moves-card.js';
 import { RecoveryCard } from './recovery-card.js';
 import { itemsOf, useItems } from './use-items.js';
+import { useShardMoves } from './use-shard-moves.js';
 import './actors.css';
 
 export function ActorsScreen(): ReactElement {
   const { data, error } = useItems<HostItem>('/troupe/v1/hosts?watch=true');
   const hosts = itemsOf(data, 'host').sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   const groups = itemsOf(data, 'shards');
+  const moves = useShardMoves(data);
+  const hasMoves = hosts.length > 1 || moves.pending.length + moves.completed.length > 0;
   const isForbidden = error?.code === 403;
   const isShown = data !== undefined && !isForbidden;
   return (
@@ -35,16 +39,20 @@ export function ActorsScreen(): ReactElement {
       {isShown && <Totals hosts={hosts} groups={groups} />}
       <div className="actors-columns">
         {isShown ? (
-          <Grid min={360}>
-            {hosts.map((host) => (
-              <HostCard
-                key={host.name}
-                host={host}
-                groups={groups.filter((group) => group.host === host.name)}
-                isOnly={hosts.length === 1}
-              />
-            ))}
-          </Grid>
+          <Stack>
+            {hasMoves && <MovesCard moves={moves} />}
+            <Grid min={360}>
+              {hosts.map((host) => (
+                <HostCard
+                  key={host.name}
+                  host={host}
+                  groups={groups.filter((group) => group.host === host.name)}
+                  arrivals={moves.completed.filter(({ to }) => to === host.name)}
+                  isOnly={hosts.length === 1}
+                />
+              ))}
+            </Grid>
+          </Stack>
         ) : (
           <Card title="Hosts">
             {isForbidden ? (

@@ -1,10 +1,12 @@
 import { memo, type ReactElement } from 'react';
 import type { HostSummary, ShardGroup } from '../../../schemas/chaos/actors-api.js';
 import type { ActorKind } from '../../../schemas/messages/admin.js';
+import { useNow } from '../../ui/age.js';
 import { Card } from '../../ui/card.js';
 import { Status, type Tone } from '../../ui/status.js';
-import { plural, Text } from '../../ui/text.js';
+import { plural, Text, visibleText } from '../../ui/text.js';
 import { KillButton } from './kill-button.js';
+import { type CompletedMove, shardName } from './shard-moves.js';
 
 const LEASES: Record<HostSummary['lease'], readonly [Tone, string]> = {
   held: ['ok', 'Running'],
@@ -19,14 +21,17 @@ const KINDS: readonly (readonly [ActorKind, string])[] = [
 ];
 /** The least number of waiting messages for each colour. */
 const LEVELS = [0, 1, 10, 100];
+/** How long a shard that has come from another host stands out. */
+const ARRIVAL_SHOWN_MS = 60_000;
 
 interface HostCardProps {
   readonly host: HostSummary;
   readonly groups: readonly ShardGroup[];
+  readonly arrivals: readonly CompletedMove[];
   readonly isOnly: boolean;
 }
 
-export function HostCard({ host, groups, isOnly }: HostCardProps): ReactElement {
+export function HostCard({ host, groups, arrivals, isOnly }: HostCardProps): ReactElement {
   const [tone, state] = LEASES[host.lease];
   return (
     <Card
@@ -59,14 +64,18 @@ export function HostCard({ host, groups, isOnly }: HostCardProps): ReactElement 
           This host holds a lease but does not answer. It may be paused, cut off, or of an earlier release.
         </p>
       ) : (
-        <ShardMap groups={groups} />
+        <ShardMap groups={groups} arrivals={arrivals} />
       )}
     </Card>
   );
 }
 
-function ShardMap({ groups }: { groups: readonly ShardGroup[] }): ReactElement {
+function ShardMap({ groups, arrivals }: Pick<HostCardProps, 'groups' | 'arrivals'>): ReactElement {
+  const nowMs = useNow();
+  const recent = arrivals.filter(({ timeMs }) => nowMs - timeMs < ARRIVAL_SHOWN_MS).reverse();
+  const origins = new Map(recent.flatMap(({ from, shards }) => shards.map((shard) => [shardName(shard), from])));
   const shards = groups.flatMap(({ type, shards }) => shards.map(([slot, , waiting]) => ({ type, slot, waiting })));
+  const arrived = shards.filter((shard) => origins.has(shardName(shard))).length;
   const busiest = shards.reduce((most, shard) => (shard.waiting > most.waiting ? shard : most), {
     type: '',
     slot: 0,
@@ -78,7 +87,12 @@ function ShardMap({ groups }: { groups: readonly ShardGroup[] }): ReactElement {
         <div key={kind} className="actors-kind">
           <span className="muted small">{label}</span>
           <div className="actors-shards" aria-hidden="true">
-            {groups.map((group) => group.kind === kind && <Shards key={group.type} group={group} />)}
+            {groups.map(
+              (group) =>
+                group.kind === kind && (
+                  <Shards key={group.type} group={group} origins={origins.size > 0 ? origins : undefined} />
+                ),
+            )}
           </div>
         </div>
       ))}
@@ -91,6 +105,11 @@ function ShardMap({ groups }: { groups: readonly ShardGroup[] }): ReactElement {
             <Text>{`${busiest.waiting} waiting in ${busiest.type}#${busiest.slot}`}</Text>
           )}
         </span>
+        {arrived > 0 && (
+          <span>
+            <i className="actors-shard" data-arrived /> {arrived.toLocaleString('en')} just moved here
+          </span>
+        )}
         <span className="actors-scale" aria-hidden="true">
           Waiting
           {LEVELS.map((least, level) => (
@@ -104,13 +123,24 @@ function ShardMap({ groups }: { groups: readonly ShardGroup[] }): ReactElement {
   );
 }
 
-const Shards = memo(function Shards({ group: { type, shards } }: { group: ShardGroup }): ReactElement[] {
-  return shards.map(([slot, epoch, waiting]) => (
-    <i
-      key={slot}
-      className="actors-shard"
-      data-level={LEVELS.findLastIndex((least) => waiting >= least)}
-      title={`${type}#${slot}: epoch ${epoch}, ${waiting} waiting`}
-    />
-  ));
+interface ShardsProps {
+  readonly group: ShardGroup;
+  /** The host that each newly arrived shard came from. Undefined if there is none, so that the props stay equal. */
+  readonly origins: ReadonlyMap<string, string> | undefined;
+}
+
+const Shards = memo(function Shards({ group: { type, shards }, origins }: ShardsProps): ReactElement[] {
+  return shards.map(([slot, epoch, waiting]) => {
+    const name = shardName({ type, slot });
+    const origin = origins?.get(name);
+    return (
+      <i
+        key={slot}
+        className="actors-shard"
+        data-level={LEVELS.findLastIndex((least) => waiting >= least)}
+        data-arrived={origin && true}
+        title={`${name}: epoch ${epoch}, ${waiting} waiting${origin ? `, from ${visibleText(origin)}` : ''}`}
+      />
+    );
+  });
 });

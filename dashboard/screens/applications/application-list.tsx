@@ -16,19 +16,19 @@ import { type Column, Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
 import { useProblems } from '../overview/use-problems.js';
 import { imagesOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
-import { type Application, applicationPath, groupApplications, statusOf, toneOf } from './application.js';
+import { type Application, applicationPath, faultNote, groupApplications, statusOf, toneOf } from './application.js';
 import { FirstSteps } from './first-steps.js';
 import { displayNameOf, isStack } from './stack.js';
 import { useWorkloads } from './use-workloads.js';
 
-type Row = Application & ObjectStatus & { readonly images: string };
+type Row = Application & ObjectStatus & { readonly images: string; readonly faults: string };
 
 const PAGE_SIZE = 50;
 
-function readyText({ workloads }: Row): string {
+function readyText({ workloads, faults }: Row): string {
   const counts = workloads.filter(({ kind }) => hasRollouts(kind)).map(podCountsOf);
   const total = (field: 'ready' | 'wanted') => counts.reduce((sum, count) => sum + count[field], 0);
-  return counts.length > 0 ? `${total('ready')}/${total('wanted')}` : '–';
+  return counts.length > 0 ? `${total('ready')}/${total('wanted')}${faults}` : '–';
 }
 
 const kindsText = ({ workloads }: Row): string =>
@@ -89,6 +89,7 @@ export function ApplicationList(): ReactElement {
       (application): Row => ({
         ...application,
         ...statusOf(application.workloads, byNamespace.get(application.namespace) ?? []),
+        faults: faultNote(application.workloads, byNamespace.get(application.namespace) ?? []),
         images: [
           ...new Set(application.workloads.flatMap((workload) => imagesOf(podTemplateOf(workload)).map(shortImage))),
         ].join(', '),

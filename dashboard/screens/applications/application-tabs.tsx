@@ -17,6 +17,7 @@ import { cellOf, EventList } from '../overview/event-list.js';
 import { RolloutHistory } from '../rollouts/rollout-history.js';
 import { podSelectorOf, workloadId } from '../rollouts/workload.js';
 import { isStack, stackOf } from './stack.js';
+import { faultNote } from './application.js';
 import { WorkloadCard } from './workload-card.js';
 
 /** Each workload is a search of its own, and the server runs eight at once for a user. */
@@ -40,18 +41,18 @@ export function RolloutsTab({
         <Grid min={220}>
           {(
             [
-              ['Updated pods', updated],
-              ['Ready pods', ready],
+              ['Updated pods', updated, ''],
+              ['Ready pods', ready, faultNote([workload], problems)],
             ] as const
-          ).map(([label, value]) => (
+          ).map(([label, value, note]) => (
             <div key={label} className="rollout-progress">
               <span className="secondary small">{label}</span>
               <Meter
                 label={label}
                 value={value}
                 max={wanted}
-                text={`${value}/${wanted}`}
-                tone={value >= wanted ? 'ok' : 'progress'}
+                text={`${value}/${wanted}${note}`}
+                tone={note ? 'warning' : value >= wanted ? 'ok' : 'progress'}
               />
             </div>
           ))}

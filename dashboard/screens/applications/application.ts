@@ -60,6 +60,13 @@ export function problemsOf(workloads: readonly KubeObject[], problems: readonly 
   );
 }
 
+/** Follows a count of ready pods, because a pod with a chaos fault may still be reported as ready. */
+export function faultNote(workloads: readonly KubeObject[], problems: readonly Problem[]): string {
+  const faults = problemsOf(workloads, problems).filter(({ reason }) => reason === 'FaultInjected');
+  const count = faults.reduce((sum, problem) => sum + problem.count, 0);
+  return count > 0 ? `, ${count} with a fault` : '';
+}
+
 export function jobStatusOf({ kind, spec, status }: KubeObject): ObjectStatus {
   const has = (type: string) =>
     status?.conditions?.some(

@@ -9,7 +9,7 @@ import { Status } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Text } from '../../ui/text.js';
 import { imagesOf, podTemplateOf, shortImage, workloadRef } from '../rollouts/workload.js';
-import { statusOf, toneOf } from './application.js';
+import { faultNote, statusOf, toneOf } from './application.js';
 import { displayNameOf } from './stack.js';
 import { PublishedAddresses } from './published-addresses.js';
 
@@ -46,7 +46,11 @@ export function StackServices({
       wide: true,
       cell: (workload) => {
         const { ready, wanted } = podCountsOf(workload);
-        return <span className="numeric">{hasRollouts(workload.kind) ? `${ready}/${wanted}` : '–'}</span>;
+        return (
+          <span className="numeric">
+            {hasRollouts(workload.kind) ? `${ready}/${wanted}${faultNote([workload], problems)}` : '–'}
+          </span>
+        );
       },
     },
     { header: 'Image', wide: true, cell: (workload) => code(imagesOf(podTemplateOf(workload)).map(shortImage)) },

@@ -14,7 +14,7 @@ import { Text } from '../../ui/text.js';
 import { httpRouteRows, ingressRows } from '../network/routes.js';
 import { useRevisions } from '../rollouts/use-revisions.js';
 import { imagesOf, podSelectorOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
-import { jobStatusOf } from './application.js';
+import { faultNote, jobStatusOf } from './application.js';
 import { PodGroup } from './pod-group.js';
 import { bindMountsOf, mountsOf, type Relation, routesTo, servicesOf } from './relations.js';
 import { WorkloadCard } from './workload-card.js';
@@ -50,7 +50,7 @@ export function WorkloadTree({ workload, problems, jobs }: WorkloadTreeProps): R
   ]);
   const { ready, wanted } = podCountsOf(workload);
   const detail = hasRollouts(kind)
-    ? `${ready} of ${wanted} pods ready`
+    ? `${ready} of ${wanted} pods ready${faultNote([workload], problems)}`
     : (workload['spec'].schedule ?? jobStatusOf(workload).status);
   const mounts = mountsOf(workload);
   const binds = bindMountsOf(workload);

@@ -21,6 +21,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   NeighborUnreachable: 'Neighbor unreachable',
   WaitsForMachine: 'Waits for a machine',
   LimitsNotEnforced: 'Limits not enforced',
+  FaultInjected: 'Fault injected',
   OOMKilled: 'Out of memory',
   CrashLoop: 'Crash loop',
   ImagePullFailed: 'Image pull failed',

@@ -105,7 +105,7 @@ export class DashboardTab {
     const violations: string[] = [];
     for (const theme of ['dark', 'light'] as const) {
       await this.setTheme(theme);
-      if (SCREENSHOTS) await this.page.screenshot({ path: `${SCREENSHOTS}/${Date.now()}-${theme}.png` });
+      if (SCREENSHOTS) await this.#takeScreenshots(`${SCREENSHOTS}/${Date.now()}-${theme}`);
       // Only colors depend on the theme.
       const run =
         theme === 'light'
@@ -114,6 +114,15 @@ export class DashboardTab {
       violations.push(...(await this.evaluate<string[]>(run)).map((line) => `${theme}: ${line}`));
     }
     return violations;
+  }
+
+  async #takeScreenshots(prefix: string): Promise<void> {
+    const before = this.page.viewportSize()!;
+    for (const [name, size] of Object.entries(screenSizes)) {
+      await this.page.setViewportSize(size);
+      await this.page.screenshot({ path: `${prefix}-${name}.png` });
+    }
+    await this.page.setViewportSize(before);
   }
 
   /** Evaluates an expression through the debugger, to which the page's CSP does not apply. Awaits a promise. */

@@ -1,4 +1,14 @@
-/** The Actors screen, on the default cluster. */
+/** The Actors and Experiments screens, on the default cluster. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import path from 'node:path';
+import type { ExecutionContext } from 'ava';
+import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
+import { troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
+import { deadlineFor } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
@@ -52,3 +62,71 @@ on(
     t.deepEqual(await tab.accessibilityViolations(), []);
   },
 );
+
+/** Starts an experiment as a user with `edit`. Its second check gets the status that the test sets. */
+async function startExperiment(t: ExecutionContext, cluster: DashboardCluster, name: string, tolerate: string) {
+  const shop = { status: 200 };
+  const server = createServer((_, response) => response.writeHead(shop.status).end()).listen(0, '127.0.0.1');
+  t.teardown(() => void server.close());
+  await once(server, 'listening');
+  const http = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const plan = {
+    name,
+    namespace: 'shop',
+    for: '30m',
+    calm: '10m',
+    steadyState: [
+      { ready: 'deployment/web', tolerate: '30m', timeout: '1m' },
+      { name: 'the shop responds', http, tolerate, timeout: '1m' },
+    ],
+    steps: [{ after: '1s', do: 'kill pod web-*' }],
+  };
+  const file = path.join(cluster.troupe.dataDirectory, 'experiment.yaml');
+  writeFileSync(file, JSON.stringify(plan));
+  const flags = ['--plan', file, '--kubeconfig', await cluster.editorKubeconfig('shop')];
+  const child = spawn(process.execPath, [troupeEntryPoint, 'chaos', 'run', ...flags], { stdio: 'ignore' });
+  t.teardown(() => void child.kill('SIGKILL'));
+  return { shop, child, exited: once(child, 'exit') };
+}
+
+on("an experiment's timeline shows its steps and what its checks saw, while it runs and after", async (t, cluster) => {
+  const tab = await cluster.editor('shop');
+  const { page } = tab;
+  await tab.go('/experiments');
+  await page.getByText('No experiments yet').waitFor();
+  const { shop, exited } = await startExperiment(t, cluster, HOSTILE_NAME, '2s');
+  await tab.pressOn(page.getByRole('link', { name: '<img src=x onerror=alert(1)>‹U+202E›gnp' }));
+  const [header, history] = [page.locator('.page-header'), page.getByRole('region', { name: 'History' })];
+  await header.getByText('Running').waitFor();
+  await history.getByText(/Injected into pod shop\/web-.*Recovered after/).waitFor();
+  shop.status = 503;
+  await header.getByText('Failing').waitFor();
+  shop.status = 200;
+  await header.getByText('Failed').waitFor();
+  t.deepEqual(await exited, [1, null]);
+  t.regex(await history.innerText(), /Passed for[^]*Failed for .*: the response had status 503[^]*Passed for/);
+  t.regex(await page.getByRole('region', { name: 'Timeline' }).innerText(), /the shop responds\s+Broken, tolerates 2/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+});
+
+on('a run whose command was killed is unknown, and a malformed record breaks no screen', async (t, cluster) => {
+  const metadata = { name: 'edited', namespace: 'shop', labels: { 'troupe.dev/experiment-record': 'true' } };
+  const data = { 'record.json': '{"result":"passed","steps":7}' };
+  await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+  const tab = await cluster.editor('shop');
+  const { page } = tab;
+  await tab.go('/experiments/shop/edited');
+  await page.getByText('This record cannot be read').waitFor();
+  await tab.go('/experiments');
+  await page.getByRole('row', { name: /edited.*Unreadable/ }).waitFor();
+  const { child } = await startExperiment(t, cluster, 'the shop survives', '30m');
+  const row = page.getByRole('row', { name: /the shop survives/ });
+  await row.getByText('Running').waitFor();
+  child.kill('SIGKILL');
+  await row.getByText('Unknown').waitFor({ timeout: deadlineFor(20_000) });
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await row.getByRole('link').click();
+  await page.getByText('The command has stopped reporting').waitFor();
+  t.is(await page.getByText('Held', { exact: true }).count(), 0);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+});

@@ -35,6 +35,9 @@ export interface MonitorListener {
   onViolation(reason: string): void;
 }
 
+/** `beganMs` is on the monotonic clock. The monitor goes on updating `result`. */
+type SampleListener = (probe: Probe, beganMs: number, failure: string | undefined, result: SteadyStateResult) => void;
+
 interface Tracked {
   readonly probe: Probe;
   readonly result: { -readonly [Field in keyof SteadyStateResult]: SteadyStateResult[Field] };
@@ -56,6 +59,7 @@ export class SteadyStateMonitor {
     probes: readonly Probe[],
     private readonly clock: Clock,
     private readonly listener: MonitorListener,
+    private readonly onSample?: SampleListener,
   ) {
     const unchecked = { before: 'not checked', during: 'not checked', after: 'not checked' } as const;
     this.#tracked = probes.map((probe) => ({
@@ -138,6 +142,7 @@ export class SteadyStateMonitor {
 
   #record(tracked: Tracked, beganMs: number, failure: string | undefined): void {
     const { probe, result, failingSinceMs: wasFailingSinceMs } = tracked;
+    this.onSample?.(probe, beganMs, failure, result);
     tracked.sampledMs = beganMs;
     tracked.failingSinceMs = failure === undefined ? undefined : (wasFailingSinceMs ?? beganMs);
     if ((failure === undefined) !== (wasFailingSinceMs === undefined))

@@ -80,7 +80,8 @@ function problemSampler(client: ClusterClient, namespace: string): Sampler {
   return async (isBeforeFaults) => {
     const { problems } = await client.get<ProblemList>('/troupe/v1/problems', { namespace, logLines: '0' });
     if (isBeforeFaults) known = new Set(problems.map(keyOf));
-    const found = problems.find((problem) => !known.has(keyOf(problem)));
+    // What a fault does to the application is under test, not the fault itself.
+    const found = problems.find((problem) => problem.reason !== 'FaultInjected' && !known.has(keyOf(problem)));
     return found && `${keyOf(found)}: ${found.cause}`;
   };
 }
