@@ -10,6 +10,7 @@ import { Containers } from './containers.js';
 import { DataEntries } from './data-entries.js';
 import { PodFaultNotice } from './fault-notice.js';
 import { LAST_APPLIED } from './last-applied.js';
+import { OutageNotice } from './outage-notice.js';
 import { itemsOf, podSpecOf } from './references.js';
 import { PodList, Relations } from './relations.js';
 import { Section } from './section.js';
@@ -48,6 +49,7 @@ export function Summary({ target }: { target: Target }): ReactElement {
           </Notice>
         )}
         {kind.type === 'pods' && <PodFaultNotice pod={object as Pod} />}
+        {kind.type === 'nodes' && <OutageNotice node={object.metadata.name} />}
         <Facts items={facts} />
       </div>
       {podSpecOf(object) && <Containers object={object} />}

@@ -11,6 +11,7 @@ import { Empty, ErrorState, Forbidden, Loading } from '../../ui/states.js';
 import { Status } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Text, visibleText } from '../../ui/text.js';
+import { isAgent } from './agents.js';
 import { KillButton } from './kill-button.js';
 import { itemsOf, useItems } from './use-items.js';
 
@@ -23,7 +24,7 @@ const COLUMNS: readonly Column<ActorRow>[] = [
   { header: 'Host', cell: ({ host }) => host, wide: true },
   {
     header: 'State',
-    cell: ({ isDown }) => <Status tone={isDown ? 'neutral' : 'ok'}>{isDown ? 'Idle' : 'Running'}</Status>,
+    cell: (actor) => <State actor={actor} />,
     wide: true,
     width: 100,
   },
@@ -34,14 +35,14 @@ const COLUMNS: readonly Column<ActorRow>[] = [
     header: '',
     align: 'right',
     width: 64,
-    cell: ({ address, isDown }) => (
+    cell: (actor) => (
       <KillButton
         target="actor"
-        selector={address}
+        selector={actor.address}
         size="small"
         variant="ghost"
-        aria-label={`Kill ${visibleText(address)}`}
-        disabledReason={isDown ? 'This actor is not running. Its next message starts it.' : undefined}
+        aria-label={`Kill ${visibleText(actor.address)}`}
+        disabledReason={killBlocker(actor)}
       >
         Kill
       </KillButton>
@@ -106,6 +107,18 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
       )}
     </Card>
   );
+}
+
+function State({ actor: { address, isDown } }: { actor: ActorRow }): ReactElement {
+  if (!isDown) return <Status tone="ok">Running</Status>;
+  return isAgent(address) ? <Status tone="warning">Down</Status> : <Status tone="neutral">Idle</Status>;
+}
+
+function killBlocker({ address, isDown }: ActorRow): string | undefined {
+  if (!isDown) return undefined;
+  return isAgent(address)
+    ? 'This agent is not running, or cannot be reached.'
+    : 'This actor is not running. Its next message starts it.';
 }
 
 function Address({ actor: { address, shard, lastError } }: { actor: ActorRow }): ReactElement {

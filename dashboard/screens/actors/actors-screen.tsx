@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { HostItem, HostSummary, ShardGroup } from '../../../schemas/chaos/actors-api.js';
+import { OutageNotice } from '../../details/outage-notice.js';
 import { Card, Stat, Stats } from '../../ui/card.js';
 import { Grid, Page, Stack } from '../../ui/page.js';
 import { ErrorState, Forbidden, Loading, Notice } from '../../ui/states.js';
@@ -24,7 +25,7 @@ export function ActorsScreen(): ReactElement {
   return (
     <Page
       title="Actors"
-      description="Every object, scheduler and controller is an actor. Kill one, and watch it recover."
+      description="Every object, scheduler, controller and node agent is an actor. Kill one, and watch it recover."
       actions={
         <KillButton target="actor" selector="*" variant="primary" icon="actors">
           Kill a random actor
@@ -36,6 +37,7 @@ export function ActorsScreen(): ReactElement {
           <Text>{data.error}</Text>
         </Notice>
       )}
+      <OutageNotice />
       {isShown && <Totals hosts={hosts} groups={groups} />}
       <div className="actors-columns">
         {isShown ? (

@@ -1,10 +1,16 @@
-import type { ReactElement, ReactNode } from 'react';
+import { type ReactElement, type ReactNode, useState } from 'react';
 import { Age } from '../../ui/age.js';
 import { Card } from '../../ui/card.js';
 import { Icon } from '../../ui/icon.js';
 import { StatusIcon } from '../../ui/status.js';
+import { type Column, Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
 import type { Shard, ShardMove, ShardMoves } from './shard-moves.js';
+
+const COLUMNS: readonly Column<readonly [type: string, shards: readonly Shard[]]>[] = [
+  { header: 'Type', cell: ([type]) => type, width: '55%' },
+  { header: 'Slots', cell: ([, shards]) => shards.map(({ slot }) => slot).join(', ') },
+];
 
 export function MovesCard({ moves: { pending, completed } }: { moves: ShardMoves }): ReactElement {
   return (
@@ -27,11 +33,12 @@ export function MovesCard({ moves: { pending, completed } }: { moves: ShardMoves
 }
 
 function Move({ move: { from, to, shards }, children }: { move: ShardMove; children?: ReactNode }): ReactElement {
+  const [isOpen, setOpen] = useState(false);
   const count = plural(shards.length, 'shard');
   return (
-    <details className="actors-move">
+    <details className="actors-move" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
-        <StatusIcon tone={to === undefined ? 'warning' : 'progress'} />
+        <StatusIcon tone={to === undefined ? 'warning' : 'ok'} />
         <span className="spacer wrap">
           {count} {to === undefined ? 'of' : 'moved from'} <HostName name={from} />{' '}
           {to === undefined ? 'without a responding owner' : 'to '}
@@ -40,9 +47,7 @@ function Move({ move: { from, to, shards }, children }: { move: ShardMove; child
         <span className="muted small">{children}</span>
         <Icon name="chevron-down" size={14} />
       </summary>
-      <p className="secondary small wrap">
-        <Text>{listShards(shards)}</Text>
-      </p>
+      {isOpen && <ShardList shards={shards} />}
     </details>
   );
 }
@@ -55,9 +60,8 @@ function HostName({ name }: { name: string }): ReactElement {
   );
 }
 
-/** For example `nodes#0 · pods#3, 7`. */
-function listShards(shards: readonly Shard[]): string {
+function ShardList({ shards }: { shards: readonly Shard[] }): ReactElement {
   const sorted = shards.toSorted((a, b) => a.type.localeCompare(b.type, 'en') || a.slot - b.slot);
-  const byType = Map.groupBy(sorted, ({ type }) => type);
-  return Array.from(byType, ([type, own]) => `${type}#${own.map(({ slot }) => slot).join(', ')}`).join(' · ');
+  const rows = [...Map.groupBy(sorted, ({ type }) => type)];
+  return <Table label="Shards" columns={COLUMNS} rows={rows} rowKey={([type]) => type} />;
 }

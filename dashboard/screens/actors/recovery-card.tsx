@@ -5,6 +5,7 @@ import { Card } from '../../ui/card.js';
 import { Empty } from '../../ui/states.js';
 import { StatusIcon, type Tone } from '../../ui/status.js';
 import { plural, Text } from '../../ui/text.js';
+import { isAgent } from './agents.js';
 import { type Episode, groupEpisodes } from './episodes.js';
 import { ReadyPods } from './ready-pods.js';
 
@@ -76,7 +77,9 @@ function EpisodeEntry({ episode, showsHost }: { episode: Episode; showsHost: boo
         {isDown && (
           <li className="actors-line">
             <StatusIcon tone="progress" />
-            <span className="muted">Starts again with its next message</span>
+            <span className="muted">
+              {isAgent(subject) ? 'Starts again by itself' : 'Starts again with its next message'}
+            </span>
           </li>
         )}
       </ol>

@@ -34,7 +34,7 @@ export interface ShardMoves {
 
 export const NO_MOVES: ShardMoves = { owners: new Map(), pending: [], completed: [] };
 
-const MOVES_MAX = 8;
+const MOVES_MAX = 6;
 /** A host claims the shards of one failover in several rounds. */
 const SAME_MOVE_MS = 10_000;
 

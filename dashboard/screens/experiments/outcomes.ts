@@ -9,19 +9,21 @@ export interface Outcome {
   readonly text: string;
 }
 
+/** Empty for what would be rounded to zero. */
+const durationPhrase = (ms: number): string => (ms < 50 ? '' : ` for ${secondsText(ms)}`);
 const hasFailed = ({ failure }: CheckSpan): boolean => failure !== undefined;
 const failureTone = ({ isBroken }: RecordedCheck): Tone => (isBroken ? 'error' : 'warning');
 
 export function spanOutcome(check: RecordedCheck, span: CheckSpan): Outcome {
-  const duration = secondsText(Math.max(0, span.toMs - span.fromMs));
+  const duration = durationPhrase(span.toMs - span.fromMs);
   if (span.isMixed) return mixedOutcome(check, span, duration);
-  if (hasFailed(span)) return { tone: failureTone(check), text: `Failed for ${duration}: ${span.failure}` };
-  return { tone: 'ok', text: `Passed for ${duration}` };
+  if (hasFailed(span)) return { tone: failureTone(check), text: `Failed${duration}: ${span.failure}` };
+  return { tone: 'ok', text: `Passed${duration}` };
 }
 
 function mixedOutcome(check: RecordedCheck, { failure }: CheckSpan, duration: string): Outcome {
-  if (failure === undefined) return { tone: 'neutral', text: `Sampled with gaps for ${duration}` };
-  return { tone: failureTone(check), text: `Changed too often to record for ${duration}. Last failure: ${failure}` };
+  if (failure === undefined) return { tone: 'neutral', text: `Sampled with gaps${duration}` };
+  return { tone: failureTone(check), text: `Changed too often to record${duration}. Last failure: ${failure}` };
 }
 
 /** `isComplete` is false if the run has not ended with a verdict, so that nothing can be said to have held. */
@@ -38,7 +40,7 @@ export function checkOutcome({ spans, isBroken, tolerateMs }: RecordedCheck, isC
 export function stepOutcome({ target, error, forMs, recoveryMs }: RecordedStep): Outcome {
   if (error !== undefined) return { tone: 'warning', text: `Not injected: ${error}` };
   const where = target === undefined ? '' : ` into ${target}`;
-  const duration = forMs > 0 ? ` for ${secondsText(forMs)}` : '';
+  const duration = durationPhrase(forMs);
   const recovery = recoveryMs === undefined ? 'No recovery seen' : `Recovered after ${secondsText(recoveryMs)}`;
   return { tone: 'progress', text: `Injected${where}${duration}. ${recovery}` };
 }

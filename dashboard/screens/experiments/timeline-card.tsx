@@ -122,8 +122,8 @@ function Axis({ scale }: { scale: TimeScale }): ReactElement {
 const LEGEND: readonly Outcome[] = [
   { tone: 'progress', text: 'Fault' },
   { tone: 'ok', text: 'Passed' },
-  { tone: 'warning', text: 'Failed' },
-  { tone: 'error', text: 'Failed and broken' },
+  { tone: 'warning', text: 'Tolerated' },
+  { tone: 'error', text: 'Broken' },
 ];
 
 function Legend(): ReactElement {

@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
+import type { SupervisorReport } from '../../../schemas/messages/supervisor.js';
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
 import { troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
 import { deadlineFor } from '../../harness/deadlines.js';
@@ -63,6 +64,34 @@ on(
   },
 );
 
+on(
+  'the nodes and sites that are powered off or cut off are shown, and unknown without the supervisor',
+  async (t, cluster) => {
+    const tab = await cluster.admin();
+    const { page } = tab;
+    const { name } = (await cluster.get('/api/v1/nodes')).items[0].metadata;
+    let supervisor: SupervisorReport | undefined = {
+      parts: [{ kind: 'node', name, state: 'running', restarts: 0, site: 'harbor' }],
+      faults: [
+        { action: 'cut-off', kind: 'site', name: 'harbor', forMs: 60_000, leftMs: 42_000 },
+        { action: 'power-off', kind: 'node', name: 'other', forMs: 60_000, leftMs: 9_000 },
+      ],
+    };
+    await page.route('**/troupe/v1/faults', (route) => route.fulfill({ json: { processes: [], supervisor } }));
+    t.teardown(() => page.unrouteAll());
+    await tab.go(`/map?details=nodes/${name}`);
+    const details = page.getByRole('complementary', { name: 'Details' });
+    await details.getByText('Site harbor is cut off').waitFor();
+    t.is(await details.getByText('powered off').count(), 0);
+    await tab.go('/actors');
+    await page.getByText('Node other is powered off').waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
+    supervisor = undefined;
+    await page.getByText('The supervisor does not respond').waitFor();
+    await tab.go('/');
+  },
+);
+
 /** Starts an experiment as a user with `edit`. Its second check gets the status that the test sets. */
 async function startExperiment(t: ExecutionContext, cluster: DashboardCluster, name: string, tolerate: string) {
   const shop = { status: 200 };
@@ -104,7 +133,7 @@ on("an experiment's timeline shows its steps and what its checks saw, while it r
   shop.status = 200;
   await header.getByText('Failed').waitFor();
   t.deepEqual(await exited, [1, null]);
-  t.regex(await history.innerText(), /Passed for[^]*Failed for .*: the response had status 503[^]*Passed for/);
+  t.regex(await history.innerText(), /Passed[^]*Failed for .*: the response had status 503[^]*Passed/);
   t.regex(await page.getByRole('region', { name: 'Timeline' }).innerText(), /the shop responds\s+Broken, tolerates 2/);
   t.deepEqual(await tab.accessibilityViolations(), []);
 });

@@ -42,7 +42,7 @@ function settledShards({ reports }: HostsSnapshot, name: string): number | undef
   await doomed.waitFor({ state: 'detached' });
   await moves.getByText('without a responding owner').waitFor({ state: 'detached' });
   await tab.pressOn(moves.locator('summary', { hasText: /\d+ shards moved from host-2 to host-1/ }).first());
-  t.regex(await moves.innerText(), /\w#\d+, \d+/);
+  await moves.getByRole('row', { name: /^pods \d+, \d+/ }).waitFor();
   await page.getByRole('region', { name: 'Host host-1' }).getByText('just moved here').waitFor();
   t.deepEqual(await tab.accessibilityViolations(), []);
   t.deepEqual(tab.errors, []);

@@ -1,10 +1,17 @@
 /** Condenses the samples of a check into a bounded list of spans. Pure. */
 import type { CheckSpan } from '../../../../schemas/chaos/experiment-record.js';
 
-/** Longer than any check waits between samples. A longer gap means that the command was suspended. */
-const gapMsMax = 5_000;
+interface SpanLimits {
+  readonly spansMax: number;
+  /** Nothing is claimed about a longer time between two samples. */
+  readonly gapMsMax: number;
+}
 
-export function addSample(spans: readonly CheckSpan[], sample: CheckSpan, spansMax: number): readonly CheckSpan[] {
+export function addSample(
+  spans: readonly CheckSpan[],
+  sample: CheckSpan,
+  { spansMax, gapMsMax }: SpanLimits,
+): readonly CheckSpan[] {
   const last = spans.at(-1);
   if (!last) return [sample];
   const earlier = spans.slice(0, -1);

@@ -29,6 +29,8 @@ interface FaultPhase {
 }
 
 const { stepsMax, spansMax, textLengthMax, reasonLengthMax } = experimentRecordLimits;
+/** A busy machine delays a sample. If it is later than this, some were left out, or the command was suspended. */
+const lateSampleMsMax = 1_000;
 
 export class RunTimeline {
   readonly #startMs: number;
@@ -56,8 +58,11 @@ export class RunTimeline {
       toMs: this.#sinceStart(),
       failure: failure && shorten(failure),
     };
-    const share = Math.floor(spansMax / this.probes.length);
-    this.#sampled.set(probe, { verdicts, spans: addSample(this.#sampled.get(probe)?.spans ?? [], sample, share) });
+    const limits = {
+      spansMax: Math.floor(spansMax / this.probes.length),
+      gapMsMax: probe.intervalMs + lateSampleMsMax,
+    };
+    this.#sampled.set(probe, { verdicts, spans: addSample(this.#sampled.get(probe)?.spans ?? [], sample, limits) });
   };
 
   /** The run goes on updating `done`, which gets one entry for each scheduled fault, in order. */
