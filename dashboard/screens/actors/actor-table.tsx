@@ -26,7 +26,7 @@ const COLUMNS: readonly Column<ActorRow>[] = [
     header: 'State',
     cell: (actor) => <State actor={actor} />,
     wide: true,
-    width: 100,
+    width: 128,
   },
   { header: 'Epoch', cell: ({ epoch }) => epoch, align: 'right', wide: true, width: 64 },
   { header: 'Waiting', cell: ({ waiting }) => <Count value={waiting} />, align: 'right', wide: true, width: 72 },
@@ -111,10 +111,11 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
 
 function State({ actor: { address, isDown } }: { actor: ActorRow }): ReactElement {
   if (!isDown) return <Status tone="ok">Running</Status>;
-  return isAgent(address) ? <Status tone="warning">Down</Status> : <Status tone="neutral">Idle</Status>;
+  return isAgent(address) ? <Status tone="warning">No response</Status> : <Status tone="neutral">Idle</Status>;
 }
 
-function killBlocker({ address, isDown }: ActorRow): string | undefined {
+function killBlocker({ address, isDown, isUnkillable }: ActorRow): string | undefined {
+  if (isUnkillable) return 'This node runs an earlier release, whose agent is not an actor.';
   if (!isDown) return undefined;
   return isAgent(address)
     ? 'This agent is not running, or cannot be reached.'

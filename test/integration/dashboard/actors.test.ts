@@ -1,14 +1,11 @@
 /** The Actors and Experiments screens, on the default cluster. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import type { SupervisorReport } from '../../../schemas/messages/supervisor.js';
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
-import { troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
+import { startExperiment } from '../../harness/cluster/start-experiment.js';
 import { deadlineFor } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
@@ -43,6 +40,13 @@ on('an administrator kills an actor by keyboard, and sees it recover while the p
   t.regex(await recovery.innerText(), /auctioneer\/main[^]*Killed\s+Started again\s+\+\d/);
   await recovery.getByText('3/3').waitFor();
   t.like(await cluster.get('/troupe/v1/actors?address=auctioneer/main'), { restarts: 1, isLiving: true });
+
+  await page.getByRole('searchbox', { name: 'Search actors' }).fill('node-agent');
+  const agent = page.getByRole('row', { name: /^node-agent\// }).first();
+  await agent.getByRole('button', { disabled: false }).click();
+  await recovery.locator('.actors-episode', { hasText: /^node-agent\/.*Killed.*Started again/ }).waitFor();
+  await agent.getByText('Running').waitFor();
+  await agent.getByRole('cell').nth(-2).getByText('1', { exact: true }).waitFor();
 
   await page.getByRole('searchbox', { name: 'Search actors' }).fill('onerror');
   await tab.pressOn(page.getByRole('button', { name: /^Kill clusterroles/, disabled: false }));
@@ -92,8 +96,8 @@ on(
   },
 );
 
-/** Starts an experiment as a user with `edit`. Its second check gets the status that the test sets. */
-async function startExperiment(t: ExecutionContext, cluster: DashboardCluster, name: string, tolerate: string) {
+/** The experiment's second check gets the status that the test sets. */
+async function startShopExperiment(t: ExecutionContext, cluster: DashboardCluster, name: string, tolerate: string) {
   const shop = { status: 200 };
   const server = createServer((_, response) => response.writeHead(shop.status).end()).listen(0, '127.0.0.1');
   t.teardown(() => void server.close());
@@ -110,12 +114,7 @@ async function startExperiment(t: ExecutionContext, cluster: DashboardCluster, n
     ],
     steps: [{ after: '1s', do: 'kill pod web-*' }],
   };
-  const file = path.join(cluster.troupe.dataDirectory, 'experiment.yaml');
-  writeFileSync(file, JSON.stringify(plan));
-  const flags = ['--plan', file, '--kubeconfig', await cluster.editorKubeconfig('shop')];
-  const child = spawn(process.execPath, [troupeEntryPoint, 'chaos', 'run', ...flags], { stdio: 'ignore' });
-  t.teardown(() => void child.kill('SIGKILL'));
-  return { shop, child, exited: once(child, 'exit') };
+  return { shop, ...(await startExperiment(t, cluster, plan)) };
 }
 
 on("an experiment's timeline shows its steps and what its checks saw, while it runs and after", async (t, cluster) => {
@@ -123,7 +122,7 @@ on("an experiment's timeline shows its steps and what its checks saw, while it r
   const { page } = tab;
   await tab.go('/experiments');
   await page.getByText('No experiments yet').waitFor();
-  const { shop, exited } = await startExperiment(t, cluster, HOSTILE_NAME, '2s');
+  const { shop, exited } = await startShopExperiment(t, cluster, HOSTILE_NAME, '2s');
   await tab.pressOn(page.getByRole('link', { name: '<img src=x onerror=alert(1)>‹U+202E›gnp' }));
   const [header, history] = [page.locator('.page-header'), page.getByRole('region', { name: 'History' })];
   await header.getByText('Running').waitFor();
@@ -148,7 +147,7 @@ on('a run whose command was killed is unknown, and a malformed record breaks no 
   await page.getByText('This record cannot be read').waitFor();
   await tab.go('/experiments');
   await page.getByRole('row', { name: /edited.*Unreadable/ }).waitFor();
-  const { child } = await startExperiment(t, cluster, 'the shop survives', '30m');
+  const { child } = await startShopExperiment(t, cluster, 'the shop survives', '30m');
   const row = page.getByRole('row', { name: /the shop survives/ });
   await row.getByText('Running').waitFor();
   child.kill('SIGKILL');
