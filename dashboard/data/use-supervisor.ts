@@ -1,13 +1,10 @@
 /** What the supervisor of a distributed cluster on one machine reports, for users who may list faults. */
 import { useState } from 'react';
+import type { FaultStatus } from '../../schemas/chaos/faults-api.js';
 import type { SupervisorReport } from '../../schemas/messages/supervisor.js';
 import { usePreviousWhileLoading } from './live.js';
 import { useJson } from './use-json.js';
 import { usePermission } from './use-permission.js';
-
-interface FaultStatus {
-  readonly supervisor?: SupervisorReport | undefined;
-}
 
 const PATH = '/troupe/v1/faults';
 const NEEDS = { verb: 'list', group: 'troupe.dev', resource: 'faults' };

@@ -49,7 +49,7 @@ export function HostCard({ host, groups, arrivals, isOnly }: HostCardProps): Rea
               }
               confirm={{
                 title: `Kill host ${host.name}?`,
-                body: 'The process gets SIGKILL, and the other hosts take over its shards. You or systemd must restart it.',
+                body: 'The process gets SIGKILL, and the other hosts take over its shards. It stays down unless a supervisor or systemd restarts it.',
                 danger: true,
               }}
             >

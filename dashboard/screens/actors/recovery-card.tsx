@@ -37,7 +37,7 @@ export function RecoveryCard({ transitions, showsHosts }: RecoveryCardProps): Re
         ))}
       </div>
       {episodes.length === 0 && (
-        <Empty icon="actors" title="No failures yet">
+        <Empty icon="actors" title="No actor has failed">
           Kill an actor to see each step of its recovery here. Your pods keep running.
         </Empty>
       )}

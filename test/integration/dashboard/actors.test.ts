@@ -26,7 +26,7 @@ on('an administrator kills an actor by keyboard, and sees it recover while the p
   const { page } = tab;
   await tab.go('/actors');
   const recovery = page.getByRole('region', { name: 'Recovery' });
-  await recovery.getByText('No failures yet').waitFor();
+  await recovery.getByText('No actor has failed').waitFor();
   await page.getByRole('region', { name: 'Host local' }).getByText('Running').waitFor();
   await page.getByRole('searchbox', { name: 'Search actors' }).waitFor();
   await page.keyboard.press('/');

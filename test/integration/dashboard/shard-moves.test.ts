@@ -39,11 +39,11 @@ function settledShards({ reports }: HostsSnapshot, name: string): number | undef
   await page.getByRole('dialog').getByRole('button', { name: 'Kill host' }).click();
 
   const moves = page.getByRole('region', { name: 'Shard moves' });
+  await page.getByRole('region', { name: 'Host host-1' }).getByText('just moved here').waitFor();
   await doomed.waitFor({ state: 'detached' });
   await moves.getByText('without a responding owner').waitFor({ state: 'detached' });
   await tab.pressOn(moves.locator('summary', { hasText: /\d+ shards moved from host-2 to host-1/ }).first());
   await moves.getByRole('row', { name: /^pods \d+, \d+/ }).waitFor();
-  await page.getByRole('region', { name: 'Host host-1' }).getByText('just moved here').waitFor();
   t.deepEqual(await tab.accessibilityViolations(), []);
   t.deepEqual(tab.errors, []);
 });

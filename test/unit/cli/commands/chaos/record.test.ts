@@ -40,7 +40,10 @@ function aTimeline(probes = [aProbe('web')]) {
 function aRecorder() {
   const { clock, timeline, sample } = aTimeline();
   const [written, lines] = [[] as ExperimentRecord[], [] as string[]];
-  const api = { attempts: 0, respond: async (_: AbortSignal): Promise<void> => {} };
+  const api: { attempts: number; respond: (signal: AbortSignal) => Promise<void> } = {
+    attempts: 0,
+    respond: async () => {},
+  };
   const store: RecordStore = {
     async write(record, signal) {
       api.attempts++;
