@@ -57,6 +57,7 @@ const USUAL_FLAGS: Readonly<Record<string, string>> = {
   'chaos kill': `bus ${OF_PODS}`,
   'chaos isolate': `${OF_PODS} for`,
   'chaos drop-packets': `${OF_PODS} rate for`,
+  'chaos latency': `${OF_PODS} by for`,
   'chaos freeze': `${OF_PODS} for`,
   'chaos delay': 'bus rate for by',
   'chaos run': 'bus plan seed output',

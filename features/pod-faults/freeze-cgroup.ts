@@ -25,6 +25,7 @@ export async function freezeCgroup(freezer: CgroupFreezer, parent: string, forMs
   await frozen.promise;
   return {
     isActive: () => isActive,
+    ended: thawed,
     async end() {
       released.resolve();
       await thawed;

@@ -4,12 +4,16 @@ import { dialFirst, forward } from '../../node-agent/containers/forward.js';
 import type { ActiveFaults, AgentView } from '../../node-agent/node/agent-features.js';
 import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
 import { sleep, type Timer } from '../../runtime/process/clock.js';
+import { type ActivePodFault, describePodFault, FAULTS_PER_POD_MAX } from '../../schemas/chaos/active-pod-faults.js';
 import type { PodFault, PodFaultQuery, PodFaultResult } from '../../schemas/chaos/pod-faults-api.js';
+import { chaosLimits } from '../../schemas/messages/chaos.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { keyOfObject } from '../../schemas/meta/object.js';
 
 export interface Injection {
   isActive(): boolean;
+  /** Of a fault that can end early without a call of `end`. Never rejects. */
+  readonly ended?: Promise<unknown>;
   /** Idempotent. Never rejects. */
   end(): Promise<PodFaultResult>;
 }
@@ -17,6 +21,8 @@ export interface Injection {
 export interface Injector {
   /** Resolves when the fault is in force. It then expires even if the agent dies. */
   inject(worker: PodWorker, id: string, fault: PodFault): Promise<Injection>;
+  /** Takes over a network fault of an earlier agent, with `forMs` left. Rejects if the kernel no longer has it. */
+  adopt(worker: PodWorker, id: string, fault: PodFault): Promise<Injection>;
   /** Ends a fault of an earlier agent, if it exists. Never rejects. */
   removeUnknown(worker: PodWorker, id: string): Promise<void>;
 }
@@ -27,10 +33,10 @@ interface TrackedFault {
   readonly started: Promise<Injection>;
   readonly cleanup: Timer;
   injection?: Injection;
+  /** What the pod's status shows, until the timer fires. */
+  listing?: { readonly entry: ActivePodFault; readonly expiry: Timer } | undefined;
 }
 
-/** Each network fault adds rules that every packet of the pod passes. */
-const FAULTS_PER_POD_MAX = 16;
 /** How long after a fault's expiry its client can still learn whether it was interrupted. */
 const RETENTION_MS = 60_000;
 /** How long a freeze waits for containers that are starting or stopping. The gateway waits longer. */
@@ -61,6 +67,25 @@ export class NodeFaults implements ActiveFaults {
     if (known) return this.#end(key, known);
     if (worker) await this.injector.removeUnknown(worker, id);
     return { interruption: "the node's agent does not know the fault, and may have restarted" };
+  }
+
+  /** Tracks the faults in the pod's stored status that the kernel still applies. A freeze has ended with its agent. */
+  adopt(worker: PodWorker, listed: readonly ActivePodFault[]): void {
+    for (const entry of listed) {
+      const key = `${keyOfObject(worker.pod)} ${worker.uid} ${entry.id}`;
+      if (entry.action === 'freeze' || this.#faults.has(key) || !worker.sandbox?.running) continue;
+      const fault = {
+        action: entry.action,
+        forMs: Math.min(entry.endsAtMs - this.agent.clock.now(), chaosLimits.forMsMax),
+      };
+      this.#track(key, worker, fault, this.injector.adopt(worker, entry.id, fault), () => entry).catch(() => {});
+    }
+  }
+
+  listedFor(uid: string): readonly ActivePodFault[] {
+    return [...this.#faults.values()].flatMap(({ worker, injection, listing }) =>
+      worker.uid === uid && listing && injection?.isActive() ? [listing.entry] : [],
+    );
   }
 
   thaw(uid: string): void {
@@ -95,8 +120,28 @@ export class NodeFaults implements ActiveFaults {
   async #start(key: string, worker: PodWorker, id: string, fault: PodFault): Promise<void> {
     if ([...this.#faults.values()].filter((one) => one.worker === worker).length >= FAULTS_PER_POD_MAX)
       throw new Error(`the pod already has ${FAULTS_PER_POD_MAX} faults`);
-    const cleanup = this.agent.clock.after(fault.forMs + RETENTION_MS, () => void this.#end(key, tracked));
-    const tracked: TrackedFault = { worker, fault, cleanup, started: this.#inject(worker, id, fault) };
+    const { clock } = this.agent;
+    const describe = () => ({
+      id,
+      action: fault.action,
+      endsAtMs: clock.now() + fault.forMs,
+      description: describePodFault(fault),
+    });
+    await this.#track(key, worker, fault, this.#inject(worker, id, fault), describe);
+    this.agent.event(worker.pod, 'Warning', 'FaultInjected', `Chaos fault ${fault.action} for ${fault.forMs / 1_000}s`);
+  }
+
+  /** Rejects if `started` does. `describe` is called when the fault is in force. */
+  async #track(
+    key: string,
+    worker: PodWorker,
+    fault: PodFault,
+    started: Promise<Injection>,
+    describe: () => ActivePodFault,
+  ): Promise<void> {
+    const { clock } = this.agent;
+    const cleanup = clock.after(fault.forMs + RETENTION_MS, () => void this.#end(key, tracked));
+    const tracked: TrackedFault = { worker, fault, cleanup, started };
     this.#faults.set(key, tracked);
     try {
       tracked.injection = await tracked.started;
@@ -104,11 +149,14 @@ export class NodeFaults implements ActiveFaults {
       await this.#end(key, tracked);
       throw error;
     }
-    this.agent.event(worker.pod, 'Warning', 'FaultInjected', `Chaos fault ${fault.action} for ${fault.forMs / 1_000}s`);
+    tracked.listing = { entry: describe(), expiry: clock.after(fault.forMs, () => unlist(tracked)) };
+    void tracked.injection.ended?.then(() => unlist(tracked));
+    worker.wake();
   }
 
   async #inject(worker: PodWorker, id: string, fault: PodFault): Promise<Injection> {
     const { clock } = this.agent;
+    if (fault.action === 'latency') await this.#freeDelayQueue(worker);
     const deadlineMs = clock.monotonic() + SETTLE_MS_MAX;
     while (fault.action === 'freeze' && worker.isStartingOrStopping) {
       if (clock.monotonic() >= deadlineMs) throw new Error('a container of the pod is still starting or stopping');
@@ -117,11 +165,29 @@ export class NodeFaults implements ActiveFaults {
     return this.injector.inject(worker, id, fault);
   }
 
+  /** A pod has one queue, which the late cleanup of an expired latency would take from the next. */
+  async #freeDelayQueue(worker: PodWorker): Promise<void> {
+    const earlier = [...this.#faults.values()].filter((one) => one.worker === worker && one.fault.action === 'latency');
+    if (earlier.some(({ injection }) => injection?.isActive() ?? true))
+      throw new Error('the pod already has a latency: wait for it to end, or run `troupe chaos calm`');
+    for (const { injection } of earlier) await injection?.end();
+  }
+
   /** Never rejects. */
-  async #end(key: string, { worker, started, cleanup }: TrackedFault): Promise<PodFaultResult> {
+  async #end(key: string, tracked: TrackedFault): Promise<PodFaultResult> {
+    const { worker, started, cleanup } = tracked;
     cleanup.cancel();
     const result = await started.then((one) => one.end()).catch(({ message }: Error) => ({ interruption: message }));
     this.#faults.delete(key);
+    unlist(tracked);
     return worker.terminating ? {} : result;
   }
+}
+
+/** Removes the fault from its pod's status. Idempotent. */
+function unlist(tracked: TrackedFault): void {
+  if (!tracked.listing) return;
+  tracked.listing.expiry.cancel();
+  tracked.listing = undefined;
+  tracked.worker.wake();
 }

@@ -2,11 +2,10 @@
  * The nftables rules of network faults. They are in the pod's own network namespace and name no address, so they see
  * all of its traffic, vanish with it, and cannot affect a pod that gets its address later.
  */
-import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import type { NetworkNamespace } from '../../node-agent/containers/pod-interfaces.js';
-import { runExecutable } from '../../node-agent/network/executables.js';
-import { namespaceFileOf } from '../../node-agent/network/network-namespace.js';
 import { type PodFault, podFaultLimits } from '../../schemas/chaos/pod-faults-api.js';
+import { DELAYED_CLASS } from './delay-queue.js';
+import { runInPod } from './run-in-pod.js';
 
 const tableOf = (id: string): string => `inet troupe-fault-${id}`;
 
@@ -17,32 +16,27 @@ const tableOf = (id: string): string => `inet troupe-fault-${id}`;
 export function faultRules(id: string, { action, forMs, rate = 1 }: PodFault): string {
   const steps = (share: number) => Math.round(share / podFaultLimits.rateMin);
   const sample = steps(rate) < steps(1) ? `numgen random mod ${steps(1)} < ${steps(rate)}` : '';
+  const effect = action === 'latency' ? `meta priority set ${DELAYED_CLASS}` : `${sample} drop`;
   const chain = (hook: string, device: string) => `chain ${hook} {
       type filter hook ${hook} priority -500;
       icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
-      ${device} != "lo" meta nfproto @active ${sample} drop
+      ${device} != "lo" meta nfproto @active ${effect}
     }`;
   return `add table ${tableOf(id)}\n${removalRules(id)}table ${tableOf(id)} {
     set active { type nf_proto; flags timeout; elements = { ipv4 timeout ${forMs}ms, ipv6 timeout ${forMs}ms }; }
-    ${chain('prerouting', 'iifname')}
-    ${action === 'isolate' ? chain('postrouting', 'oifname') : ''}
+    ${action === 'latency' ? '' : chain('prerouting', 'iifname')}
+    ${action === 'drop-packets' ? '' : chain('postrouting', 'oifname')}
   }\n`;
 }
 
 /** They fail if the fault has no table. */
 export const removalRules = (id: string): string => `delete table ${tableOf(id)}\n`;
 
-const IF_ADDRESS_EXISTS = `[ -n "$("$1" -o address show to "$3")" ] && exec "$2" -f -
-echo "the pod's network namespace is not visible to the agent" >&2; exit 1`;
+/** They change nothing, and fail if the fault has no table. */
+export const lookupRules = (id: string): string => `list table ${tableOf(id)}\n`;
 
-/**
- * Changes nothing unless the namespace has the pod's `address`: a PID may have been reused, or be that of an engine in
- * a virtual machine.
- */
 export async function applyInPod(namespace: NetworkNamespace, address: string, rules: string): Promise<void> {
-  const programs = ['ip', 'nft'].map((name) => findSystemExecutable(name) ?? name);
-  const command = ['/bin/sh', '-c', IF_ADDRESS_EXISTS, 'sh', ...programs, address];
-  await runExecutable('nsenter', [`--net=${namespaceFileOf(namespace)}`, ...command], rules).catch((error: Error) => {
-    throw new Error(`failed to change the pod's nftables rules: ${error.message.split('\n')[0]}`);
+  await runInPod(namespace, address, 'nft', 'exec "$program" -f -', rules).catch(({ message }: Error) => {
+    throw new Error(`failed to change the pod's nftables rules: ${message}`);
   });
 }

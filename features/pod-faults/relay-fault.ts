@@ -58,7 +58,13 @@ function parseFault(query: Query): PodFault {
   const action = podFaultActions.find((known) => known === query.get('action'));
   if (!action) throw new BadRequestError(`action must be one of ${podFaultActions.join(', ')}`);
   const forMs = Math.round(number('forMs', podFaultLimits.forMsMin, chaosLimits.forMsMax));
-  return { action, forMs, ...(action === 'drop-packets' && { rate: number('rate', podFaultLimits.rateMin, 1) }) };
+  if (action === 'drop-packets') return { action, forMs, rate: number('rate', podFaultLimits.rateMin, 1) };
+  if (action !== 'latency') return { action, forMs };
+  return {
+    action,
+    forMs,
+    delayMs: Math.round(number('delayMs', podFaultLimits.delayMsMin, podFaultLimits.delayMsMax)),
+  };
 }
 
 async function queryNode(call: QueryCall, node: string, message: PodFaultQuery): Promise<PodFaultResult> {
@@ -66,9 +72,12 @@ async function queryNode(call: QueryCall, node: string, message: PodFaultQuery):
   const receive = (_: string, [item]: readonly PodFaultResult[]): void => {
     result = { interruption: item!.interruption?.substring(0, MESSAGE_LENGTH_MAX) };
   };
-  const query = { name: 'podFault', request: () => message, receive };
+  // An agent that does not know latency would take it for the loss of all packets. It refuses an unknown query.
+  const name = message.fault?.action === 'latency' ? 'podLatency' : 'podFault';
+  const query = { name, request: () => message, receive };
   const [failure] = await querierOf(call).queryAll([node], query, TIMEOUT_MS);
   if (result) return result;
   const text = `node ${node}: ${failure?.message.replace('Internal error occurred: ', '') ?? 'it sent no result'}`;
-  throw failure?.reason === 'Error' ? new StatusError(409, 'Conflict', text) : new ServiceUnavailableError(text);
+  const isRefused = failure?.reason === 'Error' || failure?.reason === 'Unsupported';
+  throw isRefused ? new StatusError(409, 'Conflict', text) : new ServiceUnavailableError(text);
 }

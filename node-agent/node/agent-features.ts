@@ -1,6 +1,8 @@
 /** The ports through which features keep a node's logs, usage history, backups and faults. All are optional. */
 import type { BusStream } from '../../bus/stream.js';
+import type { ActivePodFault } from '../../schemas/chaos/active-pod-faults.js';
 import type { BackupJob, JobState } from '../../schemas/messages/backup-jobs.js';
+import type { PodStatus } from '../../schemas/meta/object.js';
 import type { MachineFacts } from '../kubelet-api/node-sample.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { PodWorker } from '../pod/pod-worker.js';
@@ -55,6 +57,8 @@ export interface AgentFaults {
   readonly query: NodeQueryHandler;
   /** Thaws what the last agent has left frozen. */
   start(): Promise<void>;
+  /** Takes over the faults of an earlier agent that a stored status lists. Idempotent. */
+  adopt(worker: PodWorker, status: PodStatus | undefined): void;
   /** Undefined before the first fault. */
   active(): ActiveFaults | undefined;
 }
@@ -62,6 +66,8 @@ export interface AgentFaults {
 export interface ActiveFaults {
   /** Called before anything of a pod is stopped, because frozen processes do not handle signals. Idempotent. */
   thaw(uid: string): void;
+  /** The faults that the pod's status should list. The pod's worker is woken when they change. */
+  listedFor(uid: string): readonly ActivePodFault[];
   isFrozen(containerId: string): boolean;
   /** Whether the pod is frozen or about to be. A start would hang, and hold a slot of the runtime that others need. */
   defersStarts(uid: string): boolean;

@@ -235,7 +235,7 @@ export class NodeAgent {
     this.#history = deps.host && deps.createHistory?.(deps.host, view);
     const queries: Record<string, NodeQueryHandler> = {
       ...this.#logs?.queries,
-      ...(faults && { podFault: faults.query }),
+      ...(faults && { podFault: faults.query, podLatency: faults.query }),
       ...trashQueries(deps.volumes),
       'volume-usage': async (request, send) => {
         const { reportVolumeUsage } = await import('../housekeeping/report-volume-usage.js');

@@ -68,6 +68,7 @@ export class CurrentStatus {
       startedAtMs: this.startedAtMs,
       terminating: terminating && !hasFinished,
       stopped,
+      faults: this.services.faults?.active()?.listedFor(pod.metadata.uid),
       hasLostContainers: machine.hasLostContainers?.(this.record.sandbox?.ips ?? []) ?? false,
       ...(this.verdict ? { verdict: this.verdict } : {}),
       ...(this.pendingResize ? { pendingResize: this.pendingResize } : {}),

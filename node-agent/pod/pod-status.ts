@@ -3,6 +3,7 @@ import { qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Condition, Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { type ActivePodFault, FAULT_CONDITION, faultCondition } from '../../schemas/chaos/active-pod-faults.js';
 import { PULLED_CONDITION } from '../../schemas/sites/image-pulls.js';
 import { containerStatus } from './container-status.js';
 import { conditionsOf } from './pod-conditions.js';
@@ -37,6 +38,7 @@ export interface PodStatusContext {
   readonly verdict?: PodVerdict;
   /** Why a resize is pending: `Deferred` or `Infeasible`. */
   readonly pendingResize?: PodVerdict;
+  readonly faults?: readonly ActivePodFault[] | undefined;
 }
 
 /**
@@ -82,6 +84,7 @@ export function podStatus(
     DisruptionTarget: verdict?.isDisruption && { reason: 'TerminationByKubelet', message: verdict.message },
     [PULLED_CONDITION]: seen.imagePull,
     [SPARE_CONDITION]: seen.spare,
+    [FAULT_CONDITION]: context.faults && faultCondition(context.faults),
   };
   const observed = {
     sandboxReady,

@@ -167,6 +167,7 @@ export class PodWorker {
     if (found && usesClaims(this.#pod)) void this.#services.claims.load().then(() => this.wake());
     if (found?.isOld) this.#inspection.all(found.containers);
     const { status } = this.#pod;
+    if (found) this.#services.faults?.adopt(this, status);
     if (status && isTerminalPhase(status.phase)) {
       this.#status.initTerminal(status);
       this.hasFinished = true;
@@ -220,6 +221,7 @@ export class PodWorker {
   /** Passes on the status stored in the API, even before it is known whether the pod is still desired. */
   observeStatus(status: PodStatus | undefined): void {
     if (!this.terminating) this.#containers.observeStatus(status);
+    this.#services.faults?.adopt(this, status);
   }
 
   /** A terminal pod never runs again, regardless of what an earlier agent left on the node. */

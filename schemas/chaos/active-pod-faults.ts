@@ -4,7 +4,7 @@
  */
 import type { Pod } from '../meta/object.js';
 import { formatTime, parseTime } from '../meta/time.js';
-import { type PodFaultAction, podFaultActions } from './pod-faults-api.js';
+import { type PodFault, type PodFaultAction, podFaultActions } from './pod-faults-api.js';
 
 export const FAULT_CONDITION = 'troupe.dev/FaultInjected';
 
@@ -33,6 +33,12 @@ export function activePodFaults(pod: Pick<Pod, 'status'>, nowMs: number): readon
 /** Returns the reason and message of the condition, or undefined if the pod should not have it. */
 export function faultCondition(faults: readonly ActivePodFault[]): { reason: string; message: string } | undefined {
   return faults.length === 0 ? undefined : { reason: 'ChaosFault', message: faults.map(formatEntry).join('; ') };
+}
+
+export function describePodFault({ action, rate = 1, delayMs }: PodFault): string {
+  if (action === 'drop-packets') return `losing ${Number((rate * 100).toFixed(2))}% of its packets`;
+  if (action === 'latency') return `delayed by ${delayMs}ms`;
+  return action === 'freeze' ? 'frozen' : 'isolated';
 }
 
 function formatEntry({ id, action, endsAtMs, description }: ActivePodFault): string {

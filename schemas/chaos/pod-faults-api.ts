@@ -1,7 +1,7 @@
 /** The protocol of `/troupe/v1/pod-faults` (features/pod-faults/README.md), and of the node query behind it. */
 export const POD_FAULTS_PATH = '/troupe/v1/pod-faults';
 
-export const podFaultActions = ['isolate', 'drop-packets', 'freeze'] as const;
+export const podFaultActions = ['isolate', 'drop-packets', 'latency', 'freeze'] as const;
 export type PodFaultAction = (typeof podFaultActions)[number];
 
 export const podFaultLimits = {
@@ -9,6 +9,9 @@ export const podFaultLimits = {
   forMsMin: 1_000,
   /** The resolution of the nftables rule. */
   rateMin: 0.0001,
+  delayMsMin: 1,
+  /** Beyond this, clients time out as if the pod were isolated. */
+  delayMsMax: 10_000,
 } as const;
 
 export interface PodFault {
@@ -16,6 +19,8 @@ export interface PodFault {
   readonly forMs: number;
   /** The share of packets that `drop-packets` drops. */
   readonly rate?: number | undefined;
+  /** What `latency` adds to each packet that the pod sends. */
+  readonly delayMs?: number | undefined;
 }
 
 export interface PodFaultQuery {

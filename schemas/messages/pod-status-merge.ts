@@ -1,4 +1,5 @@
 /** Merges an agent's reported pod status with the stored one to get the status to commit. Pure. */
+import { FAULT_CONDITION } from '../chaos/active-pod-faults.js';
 import { CLAIM_FIELDS } from '../kinds/pod/claim-fields.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';
@@ -45,7 +46,13 @@ function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['condi
 }
 
 /** Conditions that the agent removes when they no longer apply. */
-const TRANSIENT_CONDITIONS = new Set(['PodResizePending', 'PodResizeInProgress', PULLED_CONDITION, SPARE_CONDITION]);
+const TRANSIENT_CONDITIONS = new Set([
+  'PodResizePending',
+  'PodResizeInProgress',
+  PULLED_CONDITION,
+  SPARE_CONDITION,
+  FAULT_CONDITION,
+]);
 const AGENT_CONDITIONS = new Set([
   'PodReadyToStartContainers',
   'Initialized',

@@ -53,7 +53,8 @@ export function actionText(action: Action): string {
 function podFaultText(action: TimedPodFault): string {
   const { fault } = action;
   const rate = fault.rate ? ` --rate ${fault.rate}` : '';
-  return `${fault.action} ${podSelectionText(action)}${rate} --for ${durationText(fault.forMs)}`;
+  const by = fault.delayMs ? ` --by ${durationText(fault.delayMs)}` : '';
+  return `${fault.action} ${podSelectionText(action)}${rate}${by} --for ${durationText(fault.forMs)}`;
 }
 
 /** Returns how long the fault lasts before it expires, or 0 for a kill. */

@@ -74,6 +74,12 @@ export const faultTable = {
     flags: [...POD_FLAGS, { name: 'rate', value: 'rate', help: 'Fraction of packets, up to 1 (required)' }, FOR],
     examples: ['pods -l app=cache --rate 0.2 --for 1m'],
   },
+  latency: {
+    help: 'Delay the packets that pods send',
+    words: POD_WORDS,
+    flags: [...POD_FLAGS, { name: 'by', value: 'duration', help: 'Delay of each packet, up to 10s (required)' }, FOR],
+    examples: ['deployment/web --by 200ms --for 30s'],
+  },
   freeze: {
     help: 'Stop all processes of pods',
     words: POD_WORDS,

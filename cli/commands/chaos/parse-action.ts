@@ -88,7 +88,15 @@ function parsePodFault(action: PodFaultAction, target: Target, flags: Flags): Ti
   const selection = parsePodSelection(target, flags);
   const forMs = faultDurationMs(flags, podFaultLimits.forMsMin);
   const rate = action === 'drop-packets' ? packetRate(flags) : undefined;
-  return { kind: 'pod', ...selection, fault: { action, forMs, rate } };
+  const delayMs = action === 'latency' ? packetDelayMs(flags) : undefined;
+  return { kind: 'pod', ...selection, fault: { action, forMs, rate, delayMs } };
+}
+
+function packetDelayMs(flags: Flags): number {
+  const { delayMsMin, delayMsMax } = podFaultLimits;
+  const ms = flags['by'] ? durationMs(flags['by']) : 0;
+  if (ms >= delayMsMin && ms <= delayMsMax) return Math.round(ms);
+  throw new ChaosError(`--by must be from ${durationText(delayMsMin)} to ${durationText(delayMsMax)}, e.g. --by 200ms`);
 }
 
 function packetRate(flags: Flags): number {
@@ -99,6 +107,10 @@ function packetRate(flags: Flags): number {
 
 function parseBusFault(effect: BusEffect, [subject, ...others]: readonly string[], flags: Flags): Action {
   if (!subject || others.length > 0) throw new ChaosError(`write ${effect} SUBJECT, e.g. ${effect} changes.pods`);
+  if (namesPods(subject.split('/')[0]!) && subject.includes('/'))
+    throw new ChaosError(
+      `${effect} affects Troupe's own messages: for the packets of pods, use latency or drop-packets`,
+    );
   const rateText = flags['rate']!;
   const rate = Number(rateText);
   if (rateText.trim() === '' || !(rate >= 0 && rate <= 1))

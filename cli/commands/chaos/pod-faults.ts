@@ -4,7 +4,12 @@ import { type ClusterClient, ServerError } from '../../../client/cluster-client.
 import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
 import { activePodFaults } from '../../../schemas/chaos/active-pod-faults.js';
 import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
-import { POD_FAULTS_PATH, type PodFaultResult } from '../../../schemas/chaos/pod-faults-api.js';
+import {
+  POD_FAULTS_PATH,
+  type PodFault,
+  type PodFaultAction,
+  type PodFaultResult,
+} from '../../../schemas/chaos/pod-faults-api.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { TimedPodFault } from './actions.js';
 import { describePods, selectPods } from './select-pods.js';
@@ -12,17 +17,17 @@ import { describePods, selectPods } from './select-pods.js';
 /** How long a command waits for a pod's status to list its fault. */
 const listingMsMax = 5_000;
 const listingPollMs = 200;
-/** A step begins late if the one before it was slow, so freezes that are planned back to back can overlap. */
+/** A step begins late if the one before it was slow, so faults that are planned back to back can overlap. */
 const overlapMsMax = 1_000;
 
 interface Injected {
   readonly pod: Pod;
   readonly id: string;
   readonly timer: Timer;
-  readonly expiresMs: number;
+  readonly action: PodFaultAction;
+  /** It leaves out the time that the injection took. */
+  readonly plannedEndMs: number;
   isOutage(current: Pod): boolean;
-  /** Only a freeze has one. It leaves out the time that the injection took. */
-  readonly plannedThawMs: number | undefined;
   /** Idempotent. Never rejects. */
   end(): Promise<void>;
 }
@@ -86,8 +91,8 @@ export class PodFaults {
     await Promise.all([...this.#injected].map((one) => one.end()));
   }
 
-  async #isListedOrOver({ pod: { metadata }, id, expiresMs }: Injected): Promise<boolean> {
-    if (this.clock.monotonic() >= expiresMs) return true;
+  async #isListedOrOver({ pod: { metadata }, id, plannedEndMs }: Injected): Promise<boolean> {
+    if (this.clock.monotonic() >= plannedEndMs) return true;
     const where = `/api/v1/namespaces/${metadata.namespace}/pods`;
     const list = await this.client
       .get<{ items: Pod[] }>(where, { fieldSelector: `metadata.name=${metadata.name}` })
@@ -100,16 +105,20 @@ export class PodFaults {
     const query = { namespace, pod: name, uid, id: randomUUID() };
     const remove = () =>
       this.client.json<PodFaultResult>('DELETE', POD_FAULTS_PATH, { query: { ...query, node: pod.spec.nodeName } });
-    const settings = { action: fault.action, forMs: String(fault.forMs), rate: fault.rate?.toString() };
-    const [isFreeze, nowMs] = [fault.action === 'freeze', this.clock.monotonic()];
-    for (const one of isFreeze ? [...this.#injected] : [])
-      if (one.pod.metadata.uid === uid && (one.plannedThawMs ?? Infinity) < nowMs + overlapMsMax) await one.end();
+    const { action, forMs, rate, delayMs } = fault;
+    const settings = { action, forMs: String(forMs), rate: rate?.toString(), delayMs: delayMs?.toString() };
+    const nowMs = this.clock.monotonic();
+    // A pod can have only one freeze, and one latency.
+    for (const one of action === 'freeze' || action === 'latency' ? [...this.#injected] : [])
+      if (one.pod.metadata.uid === uid && one.action === action && one.plannedEndMs < nowMs + overlapMsMax)
+        await one.end();
     try {
       await this.client.json('POST', POD_FAULTS_PATH, { query: { ...query, ...settings } });
     } catch (error) {
       const code = error instanceof ServerError ? (error.status.code ?? 500) : 500;
       if (code >= 500) await remove().catch(() => {}); // The request may have reached the node.
-      const isUnsupported = code === 404 && !isPodGone(error);
+      const isUnsupported =
+        code === 404 ? !isPodGone(error) : (error as Error).message.includes('action must be one of');
       const why = isUnsupported ? 'the cluster lacks this fault: it needs a newer Troupe' : (error as Error).message;
       throw new Error(`pod ${name}: ${why}`);
     }
@@ -128,14 +137,16 @@ export class PodFaults {
       pod,
       id: query.id,
       timer: this.clock.after(fault.forMs, () => void injected.end()),
-      expiresMs: nowMs + fault.forMs,
-      isOutage: (current) => (isFreeze ? !hasRestarted(pod, current) : (fault.rate ?? 1) === 1),
-      plannedThawMs: isFreeze ? nowMs + fault.forMs : undefined,
+      action,
+      plannedEndMs: nowMs + forMs,
+      isOutage: (current) => (action === 'freeze' ? !hasRestarted(pod, current) : dropsAll(fault)),
       end: () => (ended ??= end()),
     };
     this.#injected.add(injected);
   }
 }
+
+const dropsAll = ({ action, rate }: PodFault): boolean => action === 'isolate' || rate === 1;
 
 const containersOf = ({ status }: Pod) => [
   ...(status?.initContainerStatuses ?? []),

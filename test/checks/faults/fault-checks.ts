@@ -143,7 +143,7 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'pod-faults',
     about:
-      "On a Docker and a containerd machine: the chaos `tutorial` as written, the `effects` of isolating, dropping packets and freezing, a faulted pod's `lifecycle` and `debugging`, and `expiry` after SIGKILL of the command and the agents",
+      "On a Docker and a containerd machine: the chaos `tutorial` as written, the `effects` of isolating, dropping packets and freezing, the `commands` with `status` and `calm`, a faulted pod's `lifecycle` and `debugging`, and `expiry` after SIGKILL of the command and the agents",
     run: ['test/checks/faults/pod-faults/main.ts'],
     programs: CLUSTER_PROGRAMS,
     needs: ['root', 'dockerd'],

@@ -41,6 +41,14 @@ export const nodeChecks: readonly Check[] = [
     minutes: 6,
   },
   {
+    name: 'netem',
+    about: "A pod's latency in a [virtual machine](../../test/checks/node/virtual-machine/README.md)",
+    run: ['test/checks/node/virtual-machine/main.ts', 'netem'],
+    needs: ['root', 'Debian'],
+    covers: ['features/pod-faults'],
+    minutes: 5,
+  },
+  {
     name: 'nfs',
     about: 'NFS volumes in a [virtual machine](../../test/checks/node/virtual-machine/README.md)',
     run: ['test/checks/node/virtual-machine/main.ts', 'nfs'],

@@ -161,6 +161,8 @@ test.serial('a fault in a pod needs `edit` in its namespace, and valid parameter
     [{ action: 'melt' }, 400, /action must be/],
     [{ forMs: '600001' }, 400, /forMs must be/],
     [{ action: 'drop-packets' }, 400, /rate must be/],
+    [{ action: 'latency' }, 400, /delayMs must be/],
+    [{ action: 'latency', delayMs: '200' }, 409, /the node is simulated/],
     [{ rate: '1' }, 400, /"rate" is not supported/],
     [{ dryRun: 'All' }, 400, /"dryRun" is not supported/],
   ];

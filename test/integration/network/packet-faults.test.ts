@@ -4,14 +4,17 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
 import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
-import { applyInPod, faultRules, removalRules } from '../../../features/pod-faults/packet-rules.js';
+import { addDelayQueue, removeDelayQueue } from '../../../features/pod-faults/delay-queue.js';
+import { applyInPod, faultRules, lookupRules, removalRules } from '../../../features/pod-faults/packet-rules.js';
 import { runExecutable } from '../../../node-agent/network/executables.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { skipIf } from '../../harness/skip-if.js';
 
 const canRun =
-  process.getuid?.() === 0 && ['nft', 'ip', 'busybox'].every(findSystemExecutable) && existsSync('/proc/net/if_inet6');
-const test = skipIf(canRun ? undefined : 'needs root, nft, ip, busybox and IPv6');
+  process.getuid?.() === 0 &&
+  ['nft', 'ip', 'tc', 'busybox'].every(findSystemExecutable) &&
+  existsSync('/proc/net/if_inet6');
+const test = skipIf(canRun ? undefined : 'needs root, nft, ip, tc, busybox and IPv6');
 const LONG_MS = 600_000;
 const PINGS = 100;
 
@@ -49,9 +52,40 @@ for (const [family, podIp, peerIp, suffix] of [
     await apply(removalRules('a'));
     const replies = await peer.ping(podIp);
     t.true(replies > 40 && replies < 95, `${replies} replies`);
+    await apply(lookupRules('b'));
     await apply(removalRules('b'));
+    await t.throwsAsync(apply(lookupRules('b')));
     await t.throwsAsync(apply(removalRules('b')));
 
     await apply(faultRules('c', { action: 'isolate', forMs: 1_000 }));
     await waitFor(isWhole);
   });
+
+test('a latency holds packets until the kernel expires its rule, or is refused if the kernel lacks netem', async (t) => {
+  const [pod, peer, podIp] = [await createNamespace(t), await createNamespace(t), '192.0.2.1'];
+  const configure = (ip: string) => `ip address add ${ip}/24 dev eth0; ip link set eth0 up`;
+  await pod.run(`ip link add eth0 type veth peer name eth0 netns ${peer.pid}; ${configure(podIp)}`);
+  await peer.run(configure('192.0.2.2'));
+  const delay = (forMs: number) => applyInPod(pod.pid, podIp, faultRules('a', { action: 'latency', forMs }));
+  const isWhole = async () => (await peer.ping(podIp)) === PINGS;
+  const hasNetem = await peer.run('tc qdisc add dev lo root netem').then(
+    () => true,
+    () => false,
+  );
+  t.true(hasNetem || process.env['TROUPE_TEST_NETEM'] === undefined);
+  await delay(LONG_MS);
+  if (hasNetem) {
+    await addDelayQueue(pod.pid, podIp, 1);
+    // The delay outlasts the test, so that it need not measure a time.
+    await addDelayQueue(pod.pid, podIp, 240_000);
+    t.is(await peer.ping(podIp), 0);
+    t.regex(await pod.run('tc -s qdisc show dev eth0 parent 7470:2'), /netem [^]*dropped 0,[^]*backlog \S+ [1-9]\d*p/);
+    await delay(1_000);
+    await waitFor(isWhole);
+    await removeDelayQueue(pod.pid, podIp);
+    await pod.run('tc qdisc add dev eth0 root pfifo');
+    await t.throwsAsync(addDelayQueue(pod.pid, podIp, 1), { message: /queueing discipline of its own/ });
+  } else await t.throwsAsync(addDelayQueue(pod.pid, podIp, 1), { message: /kernel lacks netem/ });
+  t.notRegex(await pod.run('tc qdisc show dev eth0'), /prio|netem/);
+  await waitFor(isWhole);
+});

@@ -5,10 +5,17 @@ import { copyImages } from '../../../../tools/lab/images.js';
 import { selectParts } from '../../runner/parts.js';
 import { checkInLab } from '../../../harness/lab/check-in-lab.js';
 import { FaultLab, IMAGE } from './fault-lab.js';
-import { debugging, effects, expiry, lifecycle } from './scenarios.js';
+import { commands, debugging, effects, expiry, lifecycle } from './scenarios.js';
 import { tutorial } from './tutorial.js';
 
-const parts: Record<string, (lab: FaultLab) => Promise<void>> = { tutorial, effects, lifecycle, debugging, expiry };
+const parts: Record<string, (lab: FaultLab) => Promise<void>> = {
+  tutorial,
+  effects,
+  commands,
+  lifecycle,
+  debugging,
+  expiry,
+};
 const names = selectParts(Object.keys(parts), process.argv.slice(2));
 
 await checkInLab(

@@ -1,6 +1,7 @@
 /** What the faults promise. The namespace `other` has pods with the same names and labels as the targets. */
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
+import { FAULT_CONDITION } from '../../../../schemas/chaos/active-pod-faults.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { until, waitFor } from '../../../harness/deadlines.js';
 import { assertExit, type FaultLab, IMAGE } from './fault-lab.js';
@@ -39,6 +40,31 @@ export async function effects(lab: FaultLab): Promise<void> {
   assert.equal(await lab.countServing(targets), 2, 'a fault that only some pods got is ended');
   await lab.deploy('default', 'host', { pod: { hostNetwork: true } });
   await assertExit(lab.run('isolate pods app=host --for 10m'), 1, /FAILED: .*hostNetwork/);
+}
+
+/** Waits until `troupe chaos status` lists exactly these faults. */
+async function waitUntilListed(lab: FaultLab, ...expected: readonly string[]): Promise<void> {
+  const list = async () => {
+    const { stdout } = await lab.shell('troupe chaos status').ended;
+    return Array.from(stdout.matchAll(/^default +(\S+) +(.+?) +\S+$/gm), ([, pod, fault]) => `${pod} ${fault}`).sort();
+  };
+  await until(list, (listed) => listed.join() === expected.join());
+}
+
+export async function commands(lab: FaultLab): Promise<void> {
+  const pods = await lab.deploy('default', 'single');
+  const chaos = (line: string, output: RegExp) => assertExit(lab.shell(`troupe chaos ${line}`), 0, output);
+  await chaos('isolate pod/single-0 --for 10m', /^applied to default\/single-0\nThe fault expires/);
+  await chaos('freeze pods -l app=single -n default --for 10m', /single-1\nThe fault expires/);
+  assert.equal(await lab.countServing(pods), 0, 'the faults outlast their commands');
+  await waitUntilListed(lab, 'single-0 frozen', 'single-0 isolated', 'single-1 frozen');
+  await chaos('calm', /single-0: ended isolate/);
+  assert.equal(await lab.countServing(pods), 2, 'calm ends them');
+  await waitUntilListed(lab);
+  const { stdout, stderr } = await lab.shell('troupe chaos latency pods -l app=single --by 200ms --for 2s').ended;
+  assert.match(stdout + stderr, /^applied to|kernel lacks netem/);
+  await chaos('drop-packets pod/single-1 --rate 0.2 --for 2s', /^applied to/);
+  await waitFor(async () => !(await lab.k.ok('get pods -o json')).includes(FAULT_CONDITION), 'the conditions to go');
 }
 
 export async function lifecycle(lab: FaultLab): Promise<void> {
@@ -110,6 +136,7 @@ export async function expiry(lab: FaultLab): Promise<void> {
       () => lab.k.run(`exec ${pod} -- true`),
       ({ code }) => code === 0,
     );
+  await waitUntilListed(lab, 'b-0 isolated', 'b-1 isolated');
   witness.child.kill('SIGINT');
   await assertExit(witness, 1, /FAILED: .*may have restarted/);
   assert.equal(await countServing(), 6, "the next agents end the last ones' network faults on request");

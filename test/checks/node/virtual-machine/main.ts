@@ -1,4 +1,4 @@
-/** `npm run check:ipvs` and `npm run check:nfs`: tests in a virtual machine with Debian's own kernel. */
+/** The checks `ipvs`, `netem` and `nfs`: tests in a virtual machine with Debian's own kernel. */
 import { spawn } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -32,7 +32,7 @@ try {
 
 async function main([name = '', ...asked]: readonly string[]): Promise<number> {
   const purpose = purposes[name];
-  if (!purpose) throw new Error(`unknown check "${name}"; valid names are ${Object.keys(purposes).join(' and ')}`);
+  if (!purpose) throw new Error(`unknown check "${name}"; valid names are ${Object.keys(purposes).join(', ')}`);
   if (/^\/(run|tmp|var\/tmp)\//.test(root))
     throw new Error(
       `the virtual machine cannot see ${root}, because it has its own temporary directories; move the checkout elsewhere`,

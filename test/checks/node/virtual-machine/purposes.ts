@@ -21,6 +21,11 @@ export const purposes: Readonly<Record<string, Purpose>> = {
       TROUPE_KERNEL_CLUSTERS: process.env['TROUPE_KERNEL_CLUSTERS'] ?? '10',
     },
   },
+  netem: {
+    programs: { nft: 'nftables', tc: 'iproute2' },
+    tests: ['test/integration/network/packet-faults.test.ts', '--match=*latency*'],
+    environment: { TROUPE_TEST_NETEM: '1' },
+  },
   nfs: {
     programs: { nft: 'nftables' },
     inside: { name: 'nfs-kernel-server', program: 'usr/sbin/exportfs' },

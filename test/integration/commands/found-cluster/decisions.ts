@@ -40,6 +40,7 @@ export const decisions: readonly Decision[] = [
       'chaos freeze pod/web --for 1s',
       'chaos isolate pod/web --for 1s',
       'chaos kill pod web',
+      'chaos latency pod/web --by 1s --for 1s',
       'chaos pause host a --for 1s',
       'chaos power-off node/a --for 1s',
       'chaos rehearse apply -f MANIFEST',

@@ -7,6 +7,7 @@ import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
 import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
+import { activePodFaults, FAULT_CONDITION, faultCondition } from '../../../../schemas/chaos/active-pod-faults.js';
 import type { PodFaultAction } from '../../../../schemas/chaos/pod-faults-api.js';
 import { NotFoundError } from '../../../../schemas/errors.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
@@ -28,22 +29,38 @@ function setUp() {
   );
   const workers = pods.map((pod) => {
     const { uid } = pod.metadata;
-    return { pod, uid, sandbox: { running: true }, runningIds: [uid], terminating: false, isStartingOrStopping: false };
+    const state = { sandbox: { running: true }, runningIds: [uid], terminating: false, isStartingOrStopping: false };
+    const report = (): void => {
+      const condition = faultCondition(node.faults.listedFor(uid));
+      Object.assign(pod, {
+        status: { conditions: condition && [{ type: FAULT_CONDITION, status: 'True', ...condition }] },
+      });
+    };
+    return { pod, uid, ...state, wake: (): void => void (node.reports && report()) };
   });
   const kernel = new Map<string, string>();
+  const injectionOf = (id: string) => ({
+    isActive: () => kernel.has(id),
+    end: async () => ({ interruption: void kernel.delete(id) }),
+  });
   const injector: Injector = {
     async inject({ uid }, id, { action }) {
       if (action === 'freeze' && [...kernel.values()].includes(`freeze ${uid}`)) throw new Error('already frozen');
       kernel.set(id, `${action} ${uid}`);
-      return { isActive: () => kernel.has(id), end: async () => ({ interruption: void kernel.delete(id) }) };
+      return injectionOf(id);
     },
+    adopt: async (_, id) => (kernel.has(id) ? injectionOf(id) : Promise.reject(new Error('no such table'))),
     removeUnknown: async (_, id) => void kernel.delete(id),
   };
-  const startAgent = () =>
+  const startAgent = (): NodeFaults =>
     new NodeFaults({ clock, pods: () => workers as unknown as PodWorker[], event() {} }, injector);
-  const node = { faults: startAgent(), losesResponses: false, isDeleted: false };
+  const node = { faults: startAgent(), losesResponses: false, isDeleted: false, reports: false };
   const client = {
-    get: async () => ({ items: pods }),
+    get: async (_: string, { fieldSelector }: { fieldSelector: string }) => ({
+      items: pods.filter(({ metadata }) =>
+        [`metadata.name=${metadata.name}`, 'status.phase=Running'].includes(fieldSelector),
+      ),
+    }),
     async json(_: string, __: string, { query }: { query: Parameters }) {
       const { pod, uid, id, action, forMs } = query;
       if (!pods.some(({ metadata }) => metadata.uid === uid) && (!query.node || node.isDeleted))
@@ -66,7 +83,20 @@ function setUp() {
     await clock.advance(ms);
     await settle();
   };
-  return { pods, workers, node, startAgent, command, inject, interruptions, pass, inForce: () => [...kernel.values()] };
+  const listed = (pod: Pod) => activePodFaults(pod, clock.now());
+  return {
+    pods,
+    workers,
+    node,
+    kernel,
+    listed,
+    startAgent,
+    command,
+    inject,
+    interruptions,
+    pass,
+    inForce: () => [...kernel.values()],
+  };
 }
 
 test('a fault is formatted as it is parsed, and an invalid one is refused', (t) => {
@@ -80,6 +110,9 @@ test('a fault is formatted as it is parsed, and an invalid one is refused', (t) 
     'isolate pod a --rate 1 --for 5s': /has no --rate/,
     'isolate pod a --for 5s --node': /--node takes/,
     'isolate pod a --for 5s --node m1 --node m2': /--node is repeated/,
+    'latency pod a --for 5s': /--by must be/,
+    'latency pod a --by 11s --for 5s': /--by must be/,
+    'delay deployment/a --for 5s': /use latency/,
     'drop-packets pod a --for 5s': /--rate must be/,
     'drop-packets pod a --rate 0 --for 5s': /--rate must be/,
   }))
@@ -225,4 +258,42 @@ test('a frozen pod counts as up again once a probe has restarted it, but an isol
     pods.map((pod) => command.isDown(withStatus(pod, true, 2))),
     [true, false, false, true],
   );
+});
+
+test('a latency is no outage, and can follow directly on another, but cannot overlap it', async (t) => {
+  const { pods, command, inject, pass, inForce } = setUp();
+  await inject('latency pod/db --by 1s --for 5s');
+  t.false(pods.some(command.isDown));
+  await t.throwsAsync(inject('latency pod/db --by 2s --for 5s'), { message: /already has a latency/ });
+  await pass(4_900);
+  await inject('latency pod/db --by 2s --for 5s');
+  t.deepEqual(inForce(), ['latency db']);
+});
+
+test('a pod lists its faults until they expire or are ended, also after their command has left', async (t) => {
+  const { pods, node, command, inject, pass, listed } = setUp();
+  const db = pods[3]!;
+  node.reports = true;
+  for (const fault of ['isolate pod/db --for 5s', 'freeze pod/db --for 1m']) await inject(fault);
+  await command.leaveActive();
+  t.like(listed(db), [{ description: 'isolated' }, { description: 'frozen' }]);
+  await pass(5_000);
+  t.like(activePodFaults(db, 0), { length: 1, 0: { action: 'freeze' } });
+  await node.faults.handle({ pod: 'shop/db', uid: 'db', id: listed(db)[0]!.id });
+  t.is(db.status?.conditions, undefined);
+});
+
+test('the next agent lists, and can end, only the network faults that the kernel still has', async (t) => {
+  const { pods, workers, node, kernel, startAgent, inject, listed, inForce } = setUp();
+  const db = pods[3]!;
+  node.reports = true;
+  for (const fault of ['isolate', 'freeze', 'drop-packets --rate 1']) await inject(`${fault} pod/db --for 1m`);
+  const [isolation, , loss] = listed(db);
+  kernel.delete(loss!.id);
+  node.faults = startAgent();
+  node.faults.adopt(workers[3] as unknown as PodWorker, listed(db));
+  await settle();
+  t.deepEqual(listed(db), [isolation]);
+  await node.faults.handle({ pod: 'shop/db', uid: 'db', id: isolation!.id });
+  t.deepEqual([listed(db), inForce()], [[], ['freeze db']]);
 });
