@@ -170,9 +170,10 @@ export class NodeAgent {
     }));
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: view.pods });
     this.#history = deps.host && deps.createHistory?.(deps.host, view);
+    const podFault: NodeQueryHandler = (...query) => this.#running().faults!.query(...query);
     const queries: Record<string, NodeQueryHandler> = {
       ...this.#logs?.queries,
-      ...(deps.createFaults && { podFault: (...query) => this.#running().faults!.query(...query) }),
+      ...(deps.createFaults && { podFault, podLatency: podFault }),
       ...trashQueries(deps.volumes),
       'volume-usage': async (request, send) => {
         const { reportVolumeUsage } = await import('../housekeeping/report-volume-usage.js');
