@@ -26,6 +26,7 @@ const POD_STARTING = /^(Pending|ContainerCreating|PodInitializing|Terminating|Sc
 const FAULT_STATUSES: Readonly<Record<PodFaultAction, string>> = {
   isolate: 'Isolated',
   'drop-packets': 'LosingPackets',
+  latency: 'Delayed',
   freeze: 'Frozen',
 };
 /** The conditions that summarize a custom resource, by convention. */

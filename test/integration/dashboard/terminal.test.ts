@@ -1,10 +1,12 @@
-/** The terminal and the network traces, on real containers. */
+/** The terminal, the network traces and faults in pods, on real containers. */
 import path from 'node:path';
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
 import { until } from '../../harness/deadlines.js';
 import { findServer } from '../../harness/programs/debian-binary.js';
-import { aNamespace, anIngress, aService } from '../../harness/fixtures/example-applications.js';
+import { aNamespace, anIngress, aService, aWorkload } from '../../harness/fixtures/example-applications.js';
+import { rollOut } from '../../harness/cluster/example-cluster.js';
+import { startExperiment } from '../../harness/cluster/start-experiment.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
 import { freePort } from '../../harness/cluster/nats-server.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
@@ -122,5 +124,44 @@ on(
       await stepsOf(editor, 'to=web.shop', 'The connection may succeed.'),
       /endpoints: web .*requires get on nodes\/network/s,
     );
+  },
+);
+
+on(
+  'an isolated pod shows its fault everywhere until it ends, which is no new problem for the experiment',
+  async (t, cluster) => {
+    const container = { image: TEST_IMAGE, command: ['sleep', '100000'], resources: {} };
+    await rollOut(cluster, aWorkload('shop', 'cart', { container }));
+    const tab = await cluster.editor('shop');
+    const { page } = tab;
+    await tab.go('/applications');
+    const { child, exited } = await startExperiment(t, cluster, {
+      namespace: 'shop',
+      calm: '10m',
+      steadyState: [{ noNewProblems: true, timeout: '1m' }],
+      steps: [{ do: 'isolate pod app=cart --for 10m' }],
+    });
+    const application = page.getByRole('row', { name: /^cart/ });
+    await application.filter({ hasText: /Fault injected.*2\/2, 1 with a fault/ }).waitFor();
+    await application.getByRole('link').click();
+    await page.getByText('A chaos fault is active: the pod is isolated until').waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
+    await page.locator('.pod-row', { hasText: 'Isolated' }).getByRole('link').click();
+    const details = page.getByRole('complementary', { name: 'Details' });
+    await details.getByText(/The pod is isolated\. \w+ left/).waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
+
+    child.kill('SIGINT');
+    t.deepEqual(await exited, [130, null]);
+    await details.getByText('Fault injected').waitFor({ state: 'detached' });
+    await tab.go('/applications');
+    await application.filter({ hasText: /Ready2\/2Deployment/ }).waitFor();
+    await tab.go('/experiments');
+    await page
+      .getByRole('row', { name: /Interrupted/ })
+      .getByRole('link')
+      .click();
+    await page.getByText(/Injected into pod shop\/cart-\S+ for /).waitFor();
+    t.deepEqual(await tab.accessibilityViolations(), []);
   },
 );
