@@ -14,7 +14,8 @@ export function findFaults(pod: Pod): Finding[] {
     sinceMs: sinceOf(pod, conditionWith(pod, FAULT_CONDITION, 'True')),
     untilMs: endsAtMs,
     cause: `A chaos fault is active: the pod is ${faults.slice(index).map(describeFault).join(', and ')}.`,
-    advice: 'The fault ends by itself. Until then, the pod may be reported as ready although it cannot serve.',
+    advice: 'The pod may be reported as ready although it cannot serve. Wait, or end the faults in its namespace.',
+    command: `troupe chaos calm -n ${pod.metadata.namespace}`,
   }));
 }
 

@@ -4,9 +4,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ExecutionContext } from 'ava';
 import type { SupervisorReport } from '../../../schemas/messages/supervisor.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
 import { startExperiment } from '../../harness/cluster/start-experiment.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
@@ -157,4 +158,18 @@ on('a run whose command was killed is unknown, and a malformed record breaks no 
   await page.getByText('The command has stopped reporting').waitFor();
   t.is(await page.getByText('Held', { exact: true }).count(), 0);
   t.deepEqual(await tab.accessibilityViolations(), []);
+});
+
+on('a new run deletes the oldest records of its namespace, and no other ConfigMap', async (t, cluster) => {
+  const labels = { 'troupe.dev/experiment-record': 'true' };
+  const names = ['my-copy', ...Array.from({ length: 12 }, (_, index) => `troupe-experiment-bbbbbbbb${index + 10}`)];
+  for (const name of names)
+    await cluster.apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'shop', labels } });
+  const listNames = async (): Promise<string[]> => {
+    const { items } = await cluster.get('/api/v1/namespaces/shop/configmaps');
+    return items.map(({ metadata }: KubeObject) => metadata.name);
+  };
+  await startShopExperiment(t, cluster, 'one more', '30m');
+  await until(listNames, (all) => all.filter((name) => name.startsWith('troupe-experiment-')).length === 10);
+  t.true((await listNames()).includes('my-copy'));
 });
