@@ -15,6 +15,8 @@ import { DownNodes } from './down-nodes.js';
 import { handleInterrupt } from './interrupt.js';
 import { actionsOf, type Plan, parsePlan } from './plan.js';
 import { PodFaults } from './pod-faults.js';
+import type { RunRecorder } from './record/run-recorder.js';
+import { startRecording } from './record/start-recording.js';
 import { exitCodeOf, reportLines } from './report.js';
 import { createProbes } from './steady-state/probes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -32,6 +34,7 @@ export async function run(file: string | undefined, options: RunOptions): Promis
   const progress = new Progress();
   const interrupt = handleInterrupt(progress);
   let client: ClusterClient | undefined;
+  let recorder: RunRecorder | undefined;
   try {
     client = await clientFor(options, plan, progress);
     const namespace = plan.namespace ?? client?.namespace ?? 'default';
@@ -44,12 +47,16 @@ export async function run(file: string | undefined, options: RunOptions): Promis
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => void stderr.line(line);
     const isOverNats = options.bus !== undefined;
-    const deps = { admin, isOverNats, client, podFaults, outage, downNodes, namespace, probes, print };
+    recorder = probes && startRecording({ name: plan.name, seed }, probes, client!, namespace);
+    const timeline = recorder?.timeline;
+    const deps = { admin, isOverNats, client, podFaults, outage, downNodes, namespace, probes, timeline, print };
     const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();
+    if (report.experiment) timeline?.finish(report.experiment);
     const lines = options.output === 'json' ? jsonLinesOf(report) : ['', ...reportLines(report)];
     stdout.lines(lines);
     process.exitCode = exitCodeOf(report);
   } finally {
+    await recorder?.stop();
     interrupt.stop();
     client?.close();
     await admin.close();

@@ -5,6 +5,7 @@ import { Card } from '../../ui/card.js';
 import { Empty } from '../../ui/states.js';
 import { StatusIcon, type Tone } from '../../ui/status.js';
 import { plural, Text } from '../../ui/text.js';
+import { isAgent } from './agents.js';
 import { type Episode, groupEpisodes } from './episodes.js';
 import { ReadyPods } from './ready-pods.js';
 
@@ -36,7 +37,7 @@ export function RecoveryCard({ transitions, showsHosts }: RecoveryCardProps): Re
         ))}
       </div>
       {episodes.length === 0 && (
-        <Empty icon="actors" title="No failures yet">
+        <Empty icon="actors" title="No actor has failed">
           Kill an actor to see each step of its recovery here. Your pods keep running.
         </Empty>
       )}
@@ -76,7 +77,9 @@ function EpisodeEntry({ episode, showsHost }: { episode: Episode; showsHost: boo
         {isDown && (
           <li className="actors-line">
             <StatusIcon tone="progress" />
-            <span className="muted">Starts again with its next message</span>
+            <span className="muted">
+              {isAgent(subject) ? 'Starts again by itself' : 'Starts again with its next message'}
+            </span>
           </li>
         )}
       </ol>
