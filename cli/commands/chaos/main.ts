@@ -1,6 +1,6 @@
 /** `troupe chaos FAULT`: injects one fault into a running cluster. A timed fault outlasts the command. */
 import { ClusterClient } from '../../../client/cluster-client.js';
-import { SystemClock } from '../../../runtime/process/clock.js';
+import { ForegroundClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { durationText } from '../../../server/process/durations.js';
@@ -31,7 +31,7 @@ async function inject(
   client: ClusterClient | undefined,
 ): Promise<readonly string[]> {
   const namespace = client?.namespace ?? 'default';
-  const podFaults = client && new PodFaults(client, namespace, new SystemClock());
+  const podFaults = client && new PodFaults(client, namespace, new ForegroundClock());
   try {
     const targets = { admin, client, podFaults, namespace };
     const { messages } = await injectAction(action, targets, new SystemRandom(), () => {});

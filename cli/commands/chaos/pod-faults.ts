@@ -1,7 +1,7 @@
 /** Injects timed faults into pods, ends them, and confirms that each has lasted. */
 import { randomUUID } from 'node:crypto';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
+import { type Clock, pollUntil, type Timer } from '../../../runtime/process/clock.js';
 import { activePodFaults } from '../../../schemas/chaos/active-pod-faults.js';
 import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
 import {
@@ -14,9 +14,8 @@ import type { Pod } from '../../../schemas/meta/object.js';
 import type { TimedPodFault } from './actions.js';
 import { describePods, selectPods } from './select-pods.js';
 
-/** How long a command waits for a pod's status to list its fault. */
-const listingMsMax = 5_000;
-const listingPollMs = 200;
+/** How long a command waits for the pods' statuses to list their faults. */
+const listingWait = { deadlineMs: 5_000, intervalMs: 200 };
 /** A step begins late if the one before it was slow, so faults that are planned back to back can overlap. */
 const overlapMsMax = 1_000;
 
@@ -74,16 +73,15 @@ export class PodFaults {
     const injected = [...this.#injected];
     this.#injected.clear();
     for (const { timer } of injected) timer.cancel();
-    const deadlineMs = this.clock.monotonic() + listingMsMax;
-    for (const one of injected)
-      while (!(await this.#isListedOrOver(one))) {
-        if (this.clock.monotonic() >= deadlineMs)
-          return [
-            `pod ${one.pod.metadata.name} does not list the fault, so status and calm miss it: its cluster may need an upgrade`,
-          ];
-        await sleep(this.clock, listingPollMs);
-      }
-    return [];
+    const areListed = async (): Promise<boolean> => {
+      while (injected[0] && (await this.#isListedOrOver(injected[0]))) injected.shift();
+      return injected.length === 0;
+    };
+    if (await pollUntil(this.clock, listingWait, areListed)) return [];
+    const { name } = injected[0]!.pod.metadata;
+    return [
+      `pod ${name} does not list the fault yet, so status and calm may miss it: its node is slow, or needs an upgrade`,
+    ];
   }
 
   /** Never rejects. */
