@@ -41,7 +41,7 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly onRegistrationError?: (error: Error) => void;
   /** Called when the control plane refuses a registration, and with undefined when it accepts one. */
   readonly onRefusal?: (refusal: Error | undefined) => void;
-  /** Set if the process has restarted itself after a stall or a crash. */
+  /** Set if the process has restarted itself after a stall. */
   readonly earlierRestarts?: AgentRestarts | undefined;
 }
 

@@ -10,7 +10,7 @@ export interface AgentSupervisorDependencies {
   readonly nodeName: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Those of the process, after it has stalled or crashed. */
+  /** Those of the process, after it has stalled. */
   readonly earlierRestarts?: AgentRestarts | undefined;
   /** Kills the current instance before it returns, and resolves when the next one has registered. */
   replace(): Promise<void>;

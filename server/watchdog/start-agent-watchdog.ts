@@ -20,7 +20,8 @@ export function startAgentWatchdog(
   const limitMs = parseStallLimitMs(flags);
   if (limitMs === 0) return {};
   const file = new IncidentFile(dataDirectory, NAME);
-  const watchdog = new Watchdog({ name: NAME, limitMs, sleepsWhenIdle: false, isNew: false, file, clock, logger });
+  const behavior = { sleepsWhenIdle: false, isNew: false, ignoresCrashes: true };
+  const watchdog = new Watchdog({ name: NAME, limitMs, ...behavior, file, clock, logger });
   const earlierRestarts = restartsOf(file.earlier);
   if (earlierRestarts) logger.error({ error: earlierRestarts.lastError }, 'an earlier run failed');
   watchdog.start();

@@ -29,6 +29,8 @@ export interface WatchdogOptions {
   readonly sleepsWhenIdle: boolean;
   /** A new cluster has only Troupe's own objects, so the thread starts with the first request. */
   readonly isNew: boolean;
+  /** The process exits after a crash, so that its supervisor restarts it with a backoff. */
+  readonly ignoresCrashes?: boolean;
   readonly file: IncidentFile;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -64,7 +66,7 @@ export class Watchdog {
 
   start(): void {
     Object.assign(globalThis, { [SAMPLE_FUNCTION]: () => this.#sample() });
-    process.on('uncaughtExceptionMonitor', this.#handleCrash);
+    if (!this.options.ignoresCrashes) process.on('uncaughtExceptionMonitor', this.#handleCrash);
     if (!this.#isUnused) this.#startThread();
     this.#beat();
   }

@@ -38,6 +38,7 @@ for (const kind of sized({
     'copies',
     'mistakes',
     'clones',
+    'agents',
   ],
 })) {
   const candidates = allMutations.filter(({ by }) => by === kind);

@@ -27,6 +27,7 @@ interface Options {
   readonly sinks?: true;
   readonly reconnects?: true;
   readonly clones?: true;
+  readonly agents?: true;
   readonly replacement?: true;
   readonly aging?: true;
   readonly stalls?: true;
@@ -60,6 +61,7 @@ const values = new Command('npm run simulate --')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--reconnects', 'Simulate many agents that reconnect to a slow host')
   .option('--clones', "Simulate a copy of a node's disk that boots as a second machine")
+  .option('--agents', 'Simulate node agents that are killed as actors during rollouts')
   .option('--replacement', "Simulate the replacement of a failed node's pods, and their return")
   .option('--aging', 'Simulate 400 days of expiry and renewal')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
@@ -110,6 +112,7 @@ const kind: SimulationKind =
       'backups',
       'reconnects',
       'clones',
+      'agents',
       'replacement',
       'aging',
       'stalls',

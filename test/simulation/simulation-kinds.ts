@@ -13,6 +13,7 @@ import { runFederationSimulation } from './federation/run-federation-simulation.
 import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
 import { runCloneSimulation } from './clones/run-clone-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
+import { runAgentSimulation } from './agents/run-agent-simulation.js';
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
@@ -51,6 +52,7 @@ export interface SeedReport {
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
  * - `reconnects`: a single-process cluster that is too slow for its many agents.
  * - `clones`: a single-process cluster with a node whose disk is copied.
+ * - `agents`: a single-process cluster whose node agents are killed as actors during rollouts.
  * - `replacement`: a single-process cluster with a node that fails, and scripted findings of its neighbors.
  * - `aging`: a single-process cluster whose clock jumps through 400 days.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
@@ -74,6 +76,7 @@ export type SimulationKind =
   | 'mistakes'
   | 'reconnects'
   | 'clones'
+  | 'agents'
   | 'replacement'
   | 'aging'
   | 'stalls';
@@ -97,6 +100,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   mistakes: runMistakeSimulation,
   reconnects: runReconnectSimulation,
   clones: runCloneSimulation,
+  agents: runAgentSimulation,
   replacement: runReplacementSimulation,
   aging: runAgingSimulation,
   stalls: runStallSimulation,

@@ -91,6 +91,12 @@ export async function startSingle(t: ExecutionContext, options: TroupeOptions = 
   return Object.assign(new DefectiveCluster(troupe.kubeconfig, [troupe]), { troupe });
 }
 
+export async function startSeparateNode(t: ExecutionContext) {
+  const all = await ClusterProcesses.start({ hosts: 2, nodeExecArgv: PLANT, nodeFlags: ['--stall-limit', '1s'] });
+  t.teardown(() => all.stop());
+  return Object.assign(new DefectiveCluster(all.kubeconfig, all.nodes), { all });
+}
+
 export async function startThreeHosts(t: ExecutionContext, hostFlags: readonly string[] = []) {
   const all = await ClusterProcesses.start({ hosts: 3, execArgv: PLANT, storeFlags: LIMIT, hostFlags });
   t.teardown(() => all.stop());
