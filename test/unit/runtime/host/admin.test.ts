@@ -1,9 +1,15 @@
 import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { adminHostSubject, adminSubject, apiAdminSubject } from '../../../../bus/subjects.js';
-import type { ActorContext } from '../../../../runtime/actor/actor.js';
+import type { ActorContext, RemoteActor } from '../../../../runtime/actor/actor.js';
 import { ActorHost } from '../../../../runtime/host/actor-host.js';
 import { type HostAdminDependencies, HostAdmin } from '../../../../runtime/host/admin.js';
+import { AdminRequests } from '../../../../runtime/admin/admin-requests.js';
+import { ClusterFaults } from '../../../../runtime/admin/cluster-faults.js';
+import { gatewayChannel } from '../../../../runtime/admin/fault-channel.js';
+import { HostQueries } from '../../../../runtime/admin/host-queries.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+import { StatusError } from '../../../../schemas/errors.js';
 import { AdminFaults } from '../../../../runtime/host/admin-faults.js';
 import { ControllerHost } from '../../../../runtime/host/controller-host.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -17,12 +23,15 @@ import type { HostReport, OwnedActorReport } from '../../../../schemas/messages/
 import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 /** A host with an auctioneer, one controller and one resource type that has no objects. */
-async function aHost() {
+async function aHost(moreTypes: readonly string[] = []) {
   const clock = new ManualClock();
   const bus = new MemoryBus(clock);
   const shards = new OwnedShards(new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' }), 'a');
-  await shards.claimAll(['auctioneer', 'controller-job-controller', 'pods']);
-  const actors = new ActorHost({ bus, shards, clock, logger: silentLogger }, () => ({}) as ActorContext);
+  await shards.claimAll(['auctioneer', 'controller-job-controller', 'pods', ...moreTypes]);
+  const actors = new ActorHost(
+    { bus, shards, clock, logger: silentLogger },
+    (_type, name) => ({ name }) as ActorContext,
+  );
   const made = { actors: 0, controllers: 0 };
   await actors.serve({ type: 'auctioneer', resident: ['main'], create: () => ({ stop: () => void made.actors++ }) });
   const controllers = new ControllerHost({
@@ -54,6 +63,7 @@ async function aHost() {
     resources: {
       pending: 2,
       failures: new Map(),
+      owned: () => [],
       states: () => undefined,
       mailboxes: () => new Map([['pods/default/web', 2]]),
     },
@@ -87,6 +97,35 @@ test('a host reports its shards, active actors and queue depths', async (t) => {
       ['job-controller', 3, 'default/a: no'],
     ],
   );
+});
+
+test("a host lists its links' agents, and a pattern selects only one that can be killed", async (t) => {
+  const { bus, host, admin } = await aHost(['node-link']);
+  const refuse = () => Promise.reject(new StatusError(409, 'Conflict', 'it is too old'));
+  const remotes: Record<string, RemoteActor> = {
+    a: { status: () => ({ restarts: 0, isDown: false, isUnkillable: true }), kill: refuse },
+    b: { status: () => ({ restarts: 0, isDown: true }), kill: refuse },
+    c: { status: () => ({ restarts: 3, isDown: false }), kill: async () => {} },
+  };
+  await host.actors.serve({
+    type: 'node-link',
+    remoteType: 'node-agent',
+    resident: Object.keys(remotes),
+    create: ({ name }) => ({ remote: remotes[name]! }),
+  });
+  Object.assign(host.membership, { eligibleHosts: () => ['h1'] });
+  const requests = new AdminRequests(bus, new SystemRandom());
+  const queries = new HostQueries(requests, new ManualClock(), apiAdminSubject, 'no host');
+  const faults = new ClusterFaults(queries, gatewayChannel(requests, queries));
+  const kill = (select: string) => faults.inject({ kind: 'kill', what: 'actor', select }, { next: () => 0 });
+  t.like(await queries.search({ search: 'node-agent', limit: 10 }), {
+    actors: [{ address: 'node-agent/a' }, { isDown: true }, { address: 'node-agent/c', restarts: 3, isDown: false }],
+  });
+  t.like(await kill('node-agent/*'), { name: 'node-agent/c' });
+  await t.throwsAsync(kill('node-agent/a'), { message: 'cannot kill node-agent/a: it is too old' });
+  await t.throwsAsync(kill('node-agent/b'), { message: 'cannot kill node-agent/b: it is not running' });
+  await kill('node-link/c');
+  t.like(admin.reports.actor('node-agent/c'), { isLiving: false, lastError: 'unknown: its link is restarting' });
 });
 
 test('the commit rate is averaged over the last ten seconds', async (t) => {
