@@ -107,7 +107,7 @@ export class NodeSet {
   #archivedLogsOf(name: string): string[] {
     const inPart = (part: string, file: string): string => path.join(distributedDirectory, part, file);
     const own = inPart(name, NODE_LOG);
-    if (this.#nodes.values().find(({ site }) => site === undefined)?.name !== name) return [own];
+    if ([...this.#nodes.values()].find(({ site }) => site === undefined)?.name !== name) return [own];
     const hosts = tryReadDirectory(distributedPath(this.plan.dataDirectory)).filter((part) => part.startsWith('host-'));
     const ofHosts = hosts.flatMap((host) => HOST_LOGS.map((file) => inPart(host, file)));
     return [own, 'troupe.log', 'gateway.log', ...ofHosts];

@@ -49,11 +49,7 @@ export class PartSpecs {
     const { cluster, ports } = this.plan;
     const members = [HOSTS, GATEWAY, OPERATOR, ...stayingNodes(layout).map(memberOf)];
     const account = natsAccount(cluster, { members, allowChaos: true }, (member) => this.#key(member).publicKey);
-    const lines = [
-      `listen: "${this.#listenAddress()}:${ports.nats}"`,
-      'authorization { timeout: 30 }',
-      `accounts {\n${account}}`,
-    ];
+    const lines = [`listen: "${LOOPBACK}:${ports.nats}"`, 'authorization { timeout: 30 }', `accounts {\n${account}}`];
     const files = { 'nats.conf': `${lines.join('\n')}\n` };
     return { ...this.#server('nats'), args: ['--config', 'nats.conf'], files, reload: 'SIGHUP' };
   }
@@ -62,7 +58,7 @@ export class PartSpecs {
     const { cluster, ports } = this.plan;
     const password = (name: string): string => this.credentials.password(name);
     const lines = [
-      `bind ${this.#listenAddress()}`,
+      `bind ${LOOPBACK}`,
       `port ${ports.redis}`,
       'dir ./',
       'appendonly yes',
@@ -79,11 +75,6 @@ export class PartSpecs {
   #server(kind: 'nats' | 'redis'): Pick<PartSpec, 'kind' | 'name' | 'command'> {
     const isInEngine = this.plan.layout.servers === 'engine';
     return { kind, name: kind, command: isInEngine ? DEPENDENCIES[kind].programs[0]! : programPath(kind) };
-  }
-
-  /** In a container, only the published port is reachable from outside the engine. */
-  #listenAddress(): string {
-    return this.plan.layout.servers === 'engine' ? '0.0.0.0' : LOOPBACK;
   }
 
   #host(name: string): PartSpec {

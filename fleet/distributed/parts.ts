@@ -39,6 +39,7 @@ const POLL_MS = 50;
 const REPORT_EVERY_MS = 10_000;
 /** The lines of Troupe's processes that only the log gets. */
 const ROUTINE_LINE = /^$|^ |^starting|^Waiting: |^SIG|ready after|^The data path test passed/;
+const WAITING = 'Waiting: ';
 const ERROR_PREFIX = /^troupe: /;
 
 export class Parts {
@@ -106,7 +107,9 @@ export class Parts {
       if (failed) throw new Error(`${failed.spec.name} did not start: ${failed.lastLine || 'it reported nothing'}`);
       if (waitedMs < reportMs) continue;
       reportMs += REPORT_EVERY_MS;
-      progress.print(`  waiting for ${waiting.map(({ spec }) => spec.name).join(', ')}`);
+      const { lastLine } = waiting[0]!;
+      const cause = lastLine.startsWith(WAITING) ? ` (${lastLine.slice(WAITING.length)})` : '';
+      progress.print(`  waiting for ${waiting.map(({ spec }) => spec.name).join(', ')}${cause}`);
     }
   }
 

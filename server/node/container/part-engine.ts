@@ -1,6 +1,7 @@
 /** The Docker Engine in which a distributed cluster runs its nodes, and if necessary its servers. */
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
+import { ensurePauseImage } from '../../../node-agent/containers/docker/pause-image.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { EnginePart, PartEvents } from '../../distributed/part-events.js';
 import type { Progress } from '../../process/progress.js';
@@ -32,8 +33,10 @@ export class PartEngine {
     return new PartEngine(docker, engine, MemTotal);
   }
 
-  ensureImages(withServers: boolean, progress: Progress): Promise<void> {
-    return (withServers ? ensureServersImage : ensureNodeImage)(this.engine, progress);
+  /** Nodes that start at once would each create them. */
+  async ensureImages(withServers: boolean, progress: Progress): Promise<void> {
+    await (withServers ? ensureServersImage : ensureNodeImage)(this.engine, progress);
+    await ensurePauseImage(this.engine);
   }
 
   startServer(clusterId: string, server: ServerCommand, events: PartEvents): EnginePart {

@@ -1,8 +1,12 @@
-/** Runs NATS or Redis in a container, for a distributed cluster on a machine that lacks them. */
-import type { Socket } from 'node:net';
+/**
+ * Runs NATS or Redis in a container, for a distributed cluster on a machine that lacks them. The container has no network:
+ * each connection to its port on this machine's loopback address is carried by a `docker exec`.
+ */
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { PassThrough, Readable } from 'node:stream';
-import { finished } from 'node:stream/promises';
+import { pipeline } from 'node:stream/promises';
 import type { Engine } from '../../../node-agent/containers/docker/engine.js';
 import { FrameParser } from '../../../node-agent/containers/docker/frames.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
@@ -15,10 +19,13 @@ export interface ServerCommand {
   readonly command: string;
   readonly args: readonly string[];
   readonly files: PartFiles;
-  /** It is published on the loopback address. */
+  /** On the loopback address, both here and in the container. */
   readonly port: number;
 }
 
+const LOOPBACK = '127.0.0.1';
+/** Each host has a few, and each node one. */
+const CONNECTIONS_MAX = 256;
 const LABEL = 'io.troupe.server-of';
 /** Redis's is a volume. */
 const WORKING_DIRECTORY = '/srv';
@@ -42,7 +49,9 @@ export function startServerContainer(
     await engine.call(() => container.kill({ signal: name }));
   };
   return {
-    exited: starting.then((output) => followOutput(output, events)).catch((error: Error) => error.message),
+    exited: starting
+      .then((output) => serve(engine, container.id, server.port, output, events))
+      .catch((error: Error) => error.message),
     kill: (name) => void signal(name).catch(() => {}), // It has exited already, or the engine has.
     async reload({ files }) {
       await starting;
@@ -61,7 +70,6 @@ export async function removeServerContainers(engine: Engine, clusterId: string, 
 /** Returns the connection to the server's input and output. */
 async function start(engine: Engine, clusterId: string, server: ServerCommand): Promise<Socket> {
   const name = containerNameOf(clusterId, server.name);
-  const port = `${server.port}/tcp`;
   const data = { Type: 'volume' as const, Source: redisVolumeOf(clusterId), Target: WORKING_DIRECTORY };
   await removeForcibly(engine, name);
   const container = await engine.call((docker) =>
@@ -73,9 +81,8 @@ async function start(engine: Engine, clusterId: string, server: ServerCommand): 
       WorkingDir: WORKING_DIRECTORY,
       OpenStdin: true,
       StdinOnce: true,
-      ExposedPorts: { [port]: {} },
       HostConfig: {
-        PortBindings: { [port]: [{ HostIp: '127.0.0.1', HostPort: String(server.port) }] },
+        NetworkMode: 'none',
         Mounts: server.name === 'redis' ? [data] : [],
         CapDrop: ['ALL'],
         LogConfig: { Type: 'none', Config: {} },
@@ -103,13 +110,37 @@ async function copyFiles(engine: Engine, container: string, files: PartFiles): P
   await engine.call((docker) => docker.getContainer(container).putArchive(archive, { path: WORKING_DIRECTORY }));
 }
 
-async function followOutput(socket: Socket, { onLine }: PartEvents): Promise<string> {
+/** Resolves with the cause when the server has exited. */
+async function serve(
+  engine: Engine,
+  container: string,
+  port: number,
+  attached: Socket,
+  events: PartEvents,
+): Promise<string> {
+  const listener = createServer((client) => void relay(engine, container, port, client).catch(() => client.destroy()));
+  listener.maxConnections = CONNECTIONS_MAX;
+  try {
+    await once(listener.listen(port, LOOPBACK), 'listening');
+    const output = new PassThrough();
+    createInterface(output).on('line', events.onLine);
+    await pipeline(attached, unframe, output);
+    return 'its container has stopped';
+  } finally {
+    listener.close();
+    attached.destroy();
+  }
+}
+
+async function relay(engine: Engine, container: string, port: number, client: Socket): Promise<void> {
+  client.setNoDelay().on('error', () => {});
+  const options = { Cmd: ['busybox', 'nc', LOOPBACK, String(port)], AttachStdin: true, AttachStdout: true };
+  const exec = await engine.call((docker) => docker.getContainer(container).exec(options));
+  const server = (await engine.call(() => exec.start({ hijack: true, stdin: true }))) as Socket;
+  await pipeline(client, server, unframe, client).finally(() => server.destroy());
+}
+
+async function* unframe(chunks: AsyncIterable<Buffer>): AsyncGenerator<Uint8Array> {
   const frames = new FrameParser();
-  const output = new PassThrough();
-  createInterface(output).on('line', onLine);
-  socket.on('data', (chunk: Buffer) => {
-    for (const { data } of frames.push(chunk)) output.write(data);
-  });
-  await finished(socket, { writable: false }).finally(() => socket.destroy());
-  return 'its container has stopped';
+  for await (const chunk of chunks) for (const { data } of frames.push(chunk)) yield data;
 }
