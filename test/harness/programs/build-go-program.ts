@@ -15,8 +15,10 @@ import {
   withVersion,
 } from './go-modules.js';
 
-/** Go downloads this toolchain if it is not the installed one. The compiler is faster if it rarely collects garbage. */
-const SHARED_ENVIRONMENT = { GOTOOLCHAIN: 'go1.27.3', GOGC: 'off', GOMEMLIMIT: '3GiB' };
+/** The compiler is faster if it rarely collects garbage. */
+const RARE_COLLECTIONS = { GOGC: 'off', GOMEMLIMIT: '3GiB' };
+/** Go downloads this toolchain if it is not the installed one. */
+const SHARED_ENVIRONMENT = { GOTOOLCHAIN: 'go1.27.3', ...RARE_COLLECTIONS };
 /** Only the standard library is optimized, because the builds take much longer than the programs run. */
 const SHARED_FLAGS = ['-trimpath', '-gcflags=all=-N -l -dwarf=false', '-gcflags=std=-dwarf=false'];
 
@@ -51,6 +53,8 @@ export interface LocalGoProgram extends Linking {
   readonly from: string;
   /** The main package, if it is not that directory. */
   readonly main?: string;
+  /** Compiles like a published program, without optimizing. For a program that runs only briefly. */
+  readonly isUnoptimized?: boolean;
   /**
    * Uses Kubernetes' own version of every library that Kubernetes has, except for the listed ones. Programs then share
    * the compiled libraries in Go's build cache, which saves several minutes each.
@@ -74,7 +78,7 @@ function buildCommand({ isTest, variables = {} }: Linking, output: string): stri
 }
 
 async function buildLocal(program: LocalGoProgram): Promise<string> {
-  const { name, from, main = '.', kubernetesLibraries } = program;
+  const { name, from, main = '.', kubernetesLibraries, isUnoptimized } = program;
   const executable = path.join(root, 'build', name);
   const moduleFile = `${executable}.mod`;
   const cwd = path.resolve(root, from);
@@ -84,7 +88,9 @@ async function buildLocal(program: LocalGoProgram): Promise<string> {
   if (existsSync(path.join(cwd, 'go.sum'))) copyFileSync(path.join(cwd, 'go.sum'), `${executable}.sum`);
   if (kubernetesLibraries)
     await runGo(cwd, ['mod', 'edit', ...(await kubernetesReplacements(kubernetesLibraries.except)), moduleFile]);
-  await runGo(cwd, [...buildCommand(program, executable), `-modfile=${moduleFile}`, main]);
+  const command = [...buildCommand(program, executable), `-modfile=${moduleFile}`];
+  if (isUnoptimized) await runGo(cwd, [...command, ...SHARED_FLAGS, main], RARE_COLLECTIONS);
+  else await runGo(cwd, [...command, main]);
   return executable;
 }
 

@@ -22,7 +22,11 @@ error: configmaps "after" already exists
 if (Number(minor) >= 24) {
   const check = await onCluster();
   check('a client-go program writes, watches and lists', async (t, { namespace, troupe }) => {
-    const client = { name: 'client-go-program', from: 'test/integration/clients/drivers/go-program' };
+    const client = {
+      name: 'client-go-program',
+      from: 'test/integration/clients/drivers/go-program',
+      isUnoptimized: true,
+    };
     const program = await buildGoProgram(client, { step: (_title, build) => build() });
     const { stdout } = await run(program, [troupe.kubeconfig, namespace], { timeout: deadlineFor(60_000) });
     t.is(stdout, expected);
