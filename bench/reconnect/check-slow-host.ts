@@ -60,12 +60,14 @@ async function describeTraffic(): Promise<string> {
 async function fill(deployments: SpreadDeployments): Promise<void> {
   await deployments.cordonExistingNodes();
   const names = Array.from({ length: agents }, (_, i) => `edge-${i}`);
+  say(`starting ${agents} agents with ${pods} pods each`);
   await command({ kind: 'start', natsPort: processes.nats.port, names });
   for (let i = 1; i <= pods; i++) {
     await deployments.create(i);
-    if (i % TOGETHER === 0 || i === pods) await waitForNone('pods to start', () => deployments.countUnfinished());
+    if (i % TOGETHER !== 0 && i !== pods) continue;
+    await waitForNone('pods to start', () => deployments.countUnfinished());
+    say(`${agents} agents run ${agents * i} of ${agents * pods} pods`);
   }
-  say(`${agents} agents run ${agents * pods} pods`);
 }
 
 async function reconnectDuringRollout(deployments: SpreadDeployments): Promise<void> {
@@ -96,6 +98,7 @@ async function whileConfined(work: () => Promise<void>): Promise<void> {
   await work().finally(() => quota.remove());
 }
 
+say('starting a cluster with one host');
 const processes = await ClusterProcesses.start({ hosts: 1, execArgv: process.execArgv });
 const load = Subprocess.start('load/reconnecting-agents');
 const command = (message: AgentsCommand) => load.ask<AgentCounts>(message);

@@ -4,6 +4,7 @@
  * more than 30 %, or if commits are not batched.
  */
 import { cache as limits } from '../../schemas/limits.js';
+import { Progress } from '../../server/process/progress.js';
 import { pathOf } from '../load/bodies.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
@@ -14,6 +15,8 @@ const WRITES = 4_000;
 const IN_FLIGHT_PER_GATEWAY = 64;
 const GROWTH_MAX = 1.3;
 const SCRIPTS_PER_WRITE_MAX = 0.25;
+
+const progress = new Progress();
 
 interface Counts {
   readonly bytes: number;
@@ -38,12 +41,14 @@ async function countWatched(cluster: GrowingCluster): Promise<Counts> {
 }
 
 async function measure(size: number): Promise<Record<'unwatched' | 'watched', Counts>> {
-  const cluster = await GrowingCluster.start();
+  const cluster = await progress.step('Starting a cluster', () => GrowingCluster.start());
   try {
-    await cluster.growTo(size, size);
+    await progress.step(`Growing to ${size} hosts and gateways`, () => cluster.growTo(size, size));
     // A gateway follows ConfigMaps from its start, until this many have changed.
     await cluster.create({ inFlight: 64, countMax: 2 * limits.unreadChangesMin });
-    return { unwatched: await count(cluster), watched: await countWatched(cluster) };
+    const unwatched = await progress.step(`Counting ${WRITES} writes without a watch`, () => count(cluster));
+    const watched = await progress.step(`Counting ${WRITES} writes with a watch`, () => countWatched(cluster));
+    return { unwatched, watched };
   } finally {
     await cluster.stop();
   }

@@ -58,8 +58,10 @@ async function runScenario(): Promise<boolean> {
 }
 
 async function fence(): Promise<boolean> {
+  say(`seed ${seed}: starting hosts that miss the loss of their shards, without fencing`);
   const unfenced = await runOfMutants('unfenced-host', seed, say);
   say(reportOf(unfenced));
+  say(`seed ${seed}: starting the same hosts with fencing`);
   const blind = await runOfMutants('blind-host', seed, say);
   say(reportOf(blind));
   const isProven = unfenced.verdict.count > 0 && blind.verdict.count === 0;
