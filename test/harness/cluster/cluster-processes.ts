@@ -8,6 +8,7 @@ import { KubectlSession } from './kubectl-session.js';
 import { freePort, NatsServer } from './nats-server.js';
 import { RedisServer } from './redis-server.js';
 import { newDataDirectory, noUpstream, runTroupe, troupeEntryPoint, type TroupeOptions } from './troupe-process.js';
+import { removeAtExit } from './remove-at-exit.js';
 
 const readyDeadlineMs = 240_000;
 const stopDeadlineMs = deadlineFor();
@@ -162,6 +163,7 @@ export class ClusterProcesses {
 
   async #begin(options: ClusterOptions): Promise<void> {
     const { runtime = 'simulated', nodes = 1, hosts = 2, gatewayFlags = [], nodeFlags = [] } = options;
+    if (runtime === 'simulated') removeAtExit(this.dataDirectory); // Real pods have mounts in it.
     for (let i = 1; i <= hosts; i++) this.hosts.push(this.role('host', `host-${i}`, options.hostFlags));
     this.gateway = this.role('gateway', 'gateway', ['--api', `127.0.0.1:${await freePort()}`, ...gatewayFlags]);
     this.nodes.push(

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { waitForOutput } from '../deadlines.js';
 import { findServer } from '../programs/debian-binary.js';
 import { freeze } from '../freeze.js';
+import { removeAtExit } from './remove-at-exit.js';
 
 export interface NatsServerOptions {
   /** Additional configuration, such as `max_payload: 70000` or `authorization { … }`. */
@@ -36,7 +37,7 @@ export class NatsServer {
   static async start(options: NatsServerOptions = {}): Promise<NatsServer> {
     const found = findServer('nats-server');
     if (found.binary === undefined) throw new Error(found.why);
-    const folder = mkdtempSync(path.join(tmpdir(), 'troupe-nats-'));
+    const folder = removeAtExit(mkdtempSync(path.join(tmpdir(), 'troupe-nats-')));
     for (let tries = 1; ; tries++) {
       const server = new NatsServer(options.port ?? (await freePort()), found.binary, folder, options);
       try {
@@ -71,7 +72,7 @@ export class NatsServer {
     this.#log = '';
     process.removeListener('exit', this.#killAtExit);
     for (const output of [child.stdout, child.stderr]) output.on('data', (bytes: Buffer) => this.#keep(bytes));
-    process.once('exit', this.#killAtExit); // An aborted test must leave no process behind.
+    process.prependOnceListener('exit', this.#killAtExit); // An aborted test must leave no process behind.
     // The log is checked instead of the port, where another process may be listening.
     await waitForOutput(() => this.#log.includes('Server is ready'), {
       hasEnded: () => child.exitCode !== null,

@@ -9,6 +9,7 @@ import { deadlineFor } from '../deadlines.js';
 import { findServer } from '../programs/debian-binary.js';
 import { freeze } from '../freeze.js';
 import { freePort } from './nats-server.js';
+import { removeAtExit } from './remove-at-exit.js';
 
 export interface RedisServerOptions {
   /** The fsync policy of the append-only file. `none` disables the file. */
@@ -39,7 +40,8 @@ export class RedisServer {
 
   static async start(options: RedisServerOptions = {}): Promise<RedisServer> {
     for (let tries = 1; ; tries++) {
-      const server = new RedisServer(options, mkdtempSync(join(tmpdir(), 'troupe-redis-')), await freePort());
+      const directory = removeAtExit(mkdtempSync(join(tmpdir(), 'troupe-redis-')));
+      const server = new RedisServer(options, directory, await freePort());
       try {
         await server.start();
         return server;

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort, NatsServer } from '../../../../harness/cluster/nats-server.js';
+import { removeAtExit } from '../../../../harness/cluster/remove-at-exit.js';
 import { RedisServer } from '../../../../harness/cluster/redis-server.js';
 import { TcpProxy } from '../../../../harness/servers/tcp-proxy.js';
 import { Links } from './links.js';
@@ -64,7 +65,7 @@ export class ChaosCluster {
   /** Resolves when all processes are ready. `hostHook` is a module to preload in host processes. */
   static async start(size: ClusterSize, hostHook?: string): Promise<ChaosCluster> {
     const { olderRoot } = size;
-    const folder = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-'));
+    const folder = removeAtExit(mkdtempSync(path.join(tmpdir(), 'troupe-chaos-')));
     const older =
       olderRoot === undefined
         ? undefined

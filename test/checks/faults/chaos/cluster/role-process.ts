@@ -43,7 +43,8 @@ export class RoleProcess {
   constructor(readonly options: RoleOptions) {
     this.program = options.program ?? ownProgram;
     mkdirSync(options.folder, { recursive: true });
-    if (processes.size === 0) process.once('exit', () => processes.forEach((each) => each.#child?.kill('SIGKILL')));
+    if (processes.size === 0)
+      process.prependOnceListener('exit', () => processes.forEach((each) => each.#child?.kill('SIGKILL')));
     processes.add(this);
   }
 
