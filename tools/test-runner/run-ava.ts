@@ -9,7 +9,7 @@ import type { TestProgress } from './test-progress.js';
 /** Enough for the lines of all passed tests, which are counted if one test fails. 1,300 lines take 170 kB. */
 const reportTailMax = 8 * 1_024 * 1_024;
 /** More files than processors, because tests of whole clusters spend half of their time waiting. */
-const concurrencyFlags = ['--concurrency', String(2 + availableParallelism())];
+const defaultConcurrency = 2 + availableParallelism();
 
 export interface AvaSetting {
   readonly root: string;
@@ -22,6 +22,8 @@ export interface AvaSetting {
 export interface AvaRun extends AvaSetting {
   /** Flags and compiled files. */
   readonly args: readonly string[];
+  /** How many files run at once. */
+  readonly concurrency?: number;
   /** Omits passed tests, whose thousands of lines would hide the progress, skips and failures. */
   readonly hidesPassed?: boolean;
   /** Receives what the tests themselves print, instead of the standard error stream. */
@@ -35,10 +37,10 @@ export interface AvaResult {
 
 /** A termination signal is forwarded to ava, so that the tests' processes exit before their engine does. */
 export function runAva(run: AvaRun): Promise<AvaResult> {
-  const { root, entering, env, tests, hidesPassed, outputFile } = run;
+  const { root, entering, env, tests, hidesPassed, outputFile, concurrency = defaultConcurrency } = run;
   const ava = path.join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js');
   const color = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {};
-  const args = [...concurrencyFlags, ...run.args];
+  const args = ['--concurrency', String(concurrency), ...run.args];
   const [executable, ...line] = [...entering, process.execPath, ava, ...args];
   const output = outputFile === undefined ? 'inherit' : openSync(outputFile, 'w');
   const child = spawn(executable!, line, { cwd: root, stdio: ['inherit', 'pipe', output], env: { ...env, ...color } });

@@ -2,21 +2,22 @@
  * Implements `npm test`: provides the programs that tests need and a Docker Engine, runs ava on the compiled tests, and
  * prints the counts. Without a path it runs the quick tests; `npm test -- test` runs all. Flags go to ava.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { type AvaResult, type AvaSetting, runAva } from './run-ava.js';
-import { countsOf, hasCrash } from './test-counts.js';
+import { runLanes } from './run-lanes.js';
+import { addCounts, countsOf, hasCrash } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
-import { compiledPathOf, groupTests } from './test-groups.js';
+import { groupTests } from './test-groups.js';
 import { installForTests } from './test-installations.js';
 import { ALL_PROGRAMS, providePrograms, QUICK_PROGRAMS } from './test-programs.js';
 import { TestProgress } from './test-progress.js';
 import { withTools } from './test-servers.js';
-import { findTests, longestFirst, needsFewPrograms, quickTests } from './test-suites.js';
+import { findTests, needsFewPrograms, quickTests } from './test-suites.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildDirectory, '..');
@@ -56,21 +57,29 @@ async function main(args: readonly string[]): Promise<number> {
     // Commands such as `troupe chaos run` default to $KUBECONFIG, and must not reach the developer's own cluster.
     const { KUBECONFIG: _, ...inherited } = process.env;
     const bundle = { TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js') };
-    const env = { ...inherited, ...bundle, ...programs.environment, ...installations, ...dockerHost };
     const isWholeQuickRun = args.length === 0 && !isLong;
+    const times = { TROUPE_TEST_TIMES: startTimesFile(isWholeQuickRun ? 'test-times.quick.tsv' : 'test-times.tsv') };
+    const env = { ...inherited, ...bundle, ...times, ...programs.environment, ...installations, ...dockerHost };
     const tests = new TestProgress(files.length);
     const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
     const setting = { root, entering, env, tests };
-    const { code, report } = isWholeQuickRun
-      ? await runQuickTests(files, setting, progress)
-      : await runAva({ ...setting, args: [...flags, ...longestFirst(files).map(compiledPathOf)] });
+    const results = isWholeQuickRun
+      ? [await runQuickTests(files, setting, progress)]
+      : await runLanes(files, flags, setting);
     clearInterval(timer);
-    const { passed, failed, skipped } = countsOf(report);
+    const { passed, failed, skipped } = results.map(({ report }) => countsOf(report)).reduce(addCounts);
     process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
-    return code;
+    return Math.max(...results.map(({ code }) => code));
   } finally {
     await stop();
   }
+}
+
+/** Each test file's process appends its line; see test/harness/record-times.ts. */
+function startTimesFile(name: string): string {
+  const file = path.join(buildDirectory, name);
+  writeFileSync(file, 'seconds\tCPU seconds\tmachine idle %\tfile\n');
+  return file;
 }
 
 async function runQuickTests(files: readonly string[], setting: AvaSetting, progress: Progress): Promise<AvaResult> {

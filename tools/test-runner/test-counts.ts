@@ -33,6 +33,12 @@ export function countsOf(report: string): TestCounts {
   };
 }
 
+export const addCounts = (a: TestCounts, b: TestCounts): TestCounts => ({
+  passed: a.passed + b.passed,
+  failed: a.failed + b.failed,
+  skipped: a.skipped + b.skipped,
+});
+
 /** Whether a test's process died, or ava itself did before its summary. */
 export const hasCrash = (report: string): boolean =>
   !report.includes('─') || /\.test\.m?js exited (?:with|due to) /.test(report);

@@ -44,12 +44,17 @@ const TESTS_WITH_FEW_PROGRAMS = [...QUICK_TESTS, 'test/released', 'test/simulati
 /** These take minutes. They start first, so that no run ends by waiting for one of them. */
 const LONGEST_TESTS = ['test/integration/manual/manual.test.ts', 'test/released', 'test/sweeps'];
 
+/** These run in virtual time, and wait for no other process. */
+const COMPUTING_TESTS = [...MODEL_TESTS, 'test/simulation', 'test/sweeps'];
+
 export const isWithin = (file: string, fileOrDirectory: string): boolean =>
   fileOrDirectory === '.' || `${file}/`.startsWith(`${fileOrDirectory}/`);
 
 const isListed = (file: string, list: readonly string[]): boolean => list.some((entry) => isWithin(file, entry));
 
 export const needsFewPrograms = (file: string): boolean => isListed(file, TESTS_WITH_FEW_PROGRAMS);
+
+export const onlyComputes = (file: string): boolean => isListed(file, COMPUTING_TESTS);
 
 export const longestFirst = (files: readonly string[]): string[] => [
   ...new Set([...files.filter((file) => isListed(file, LONGEST_TESTS)), ...files]),
