@@ -4,9 +4,12 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
 import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
-import { addDelayQueue, removeDelayQueue } from '../../../features/pod-faults/delay-queue.js';
+import { LinuxInjector } from '../../../features/pod-faults/linux-injector.js';
 import { applyInPod, faultRules, lookupRules, removalRules } from '../../../features/pod-faults/packet-rules.js';
 import { runExecutable } from '../../../node-agent/network/executables.js';
+import type { AgentView } from '../../../node-agent/node/agent-features.js';
+import type { PodWorker } from '../../../node-agent/pod/pod-worker.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { skipIf } from '../../harness/skip-if.js';
 
@@ -66,26 +69,31 @@ test('a latency holds packets until the kernel expires its rule, or is refused i
   const configure = (ip: string) => `ip address add ${ip}/24 dev eth0; ip link set eth0 up`;
   await pod.run(`ip link add eth0 type veth peer name eth0 netns ${peer.pid}; ${configure(podIp)}`);
   await peer.run(configure('192.0.2.2'));
-  const delay = (forMs: number) => applyInPod(pod.pid, podIp, faultRules('a', { action: 'latency', forMs }));
+  const agent = { clock: new SystemClock(), runtime: { networkNamespace: async () => pod.pid } };
+  const worker = { pod: { spec: {} }, sandbox: { id: 'pod', ips: [podIp], running: true } } as unknown as PodWorker;
+  const injector = new LinuxInjector(agent as unknown as AgentView, '', undefined);
+  // The delay outlasts the pings, so that the test need not measure a time.
+  const delay = (id: string, forMs: number) =>
+    injector.inject(worker, id, { action: 'latency', delayMs: 240_000, forMs });
   const isWhole = async () => (await peer.ping(podIp)) === PINGS;
   const hasNetem = await peer.run('tc qdisc add dev lo root netem').then(
     () => true,
     () => false,
   );
   t.true(hasNetem || process.env['TROUPE_TEST_NETEM'] === undefined);
-  await delay(LONG_MS);
   if (hasNetem) {
-    await addDelayQueue(pod.pid, podIp, 1);
-    // The delay outlasts the test, so that it need not measure a time.
-    await addDelayQueue(pod.pid, podIp, 240_000);
-    t.is(await peer.ping(podIp), 0);
-    t.regex(await pod.run('tc -s qdisc show dev eth0 parent 7470:2'), /netem [^]*dropped 0,[^]*backlog \S+ [1-9]\d*p/);
-    await delay(1_000);
+    await delay('abandoned', 1_000);
     await waitFor(isWhole);
-    await removeDelayQueue(pod.pid, podIp);
+    const injection = await delay('a', LONG_MS);
+    t.is(await peer.ping(podIp), 0);
+    t.regex(await pod.run('tc -s qdisc show dev eth0'), /qdisc netem .*\n.*dropped 0,.*\n +backlog \S+ [1-9]\d*p/);
+    t.deepEqual(await injection.end(), {});
     await pod.run('tc qdisc add dev eth0 root pfifo');
-    await t.throwsAsync(addDelayQueue(pod.pid, podIp, 1), { message: /queueing discipline of its own/ });
-  } else await t.throwsAsync(addDelayQueue(pod.pid, podIp, 1), { message: /kernel lacks netem/ });
+    await t.throwsAsync(delay('b', LONG_MS), { message: /queueing discipline of its own/ });
+  } else {
+    await t.throwsAsync(delay('a', LONG_MS), { message: /kernel lacks netem/ });
+    await applyInPod(pod.pid, podIp, faultRules('a', { action: 'latency', forMs: LONG_MS }));
+  }
   t.notRegex(await pod.run('tc qdisc show dev eth0'), /prio|netem/);
   await waitFor(isWhole);
 });
