@@ -35,7 +35,7 @@ export async function removeDelayQueue(namespace: NetworkNamespace, address: str
 function explainRefusal(message: string): string {
   if (/qdisc kind is unknown|RTNETLINK answers: No such file/.test(message))
     return "the node's kernel lacks netem: install its modules sch_netem and sch_prio, or use drop-packets";
-  if (/Exclusivity flag on|File exists/.test(message))
+  if (/NLM_F_REPLACE needed|Exclusivity flag on|File exists/.test(message))
     return "the pod's interface has a queueing discipline of its own: use drop-packets";
   return `failed to add a queue to the pod's interface: ${message}`;
 }

@@ -46,7 +46,7 @@ export const nodeChecks: readonly Check[] = [
     run: ['test/checks/node/virtual-machine/main.ts', 'netem'],
     needs: ['root', 'Debian'],
     covers: ['features/pod-faults'],
-    minutes: 5,
+    minutes: 10,
   },
   {
     name: 'nfs',

@@ -88,12 +88,12 @@ test('a latency holds packets until the kernel expires its rule, or is refused i
     t.is(await peer.ping(podIp), 0);
     t.regex(await pod.run('tc -s qdisc show dev eth0'), /qdisc netem .*\n.*dropped 0,.*\n +backlog \S+ [1-9]\d*p/);
     t.deepEqual(await injection.end(), {});
-    await pod.run('tc qdisc add dev eth0 root pfifo');
-    await t.throwsAsync(delay('b', LONG_MS), { message: /queueing discipline of its own/ });
   } else {
     await t.throwsAsync(delay('a', LONG_MS), { message: /kernel lacks netem/ });
     await applyInPod(pod.pid, podIp, faultRules('a', { action: 'latency', forMs: LONG_MS }));
   }
   t.notRegex(await pod.run('tc qdisc show dev eth0'), /prio|netem/);
+  await pod.run('tc qdisc add dev eth0 root pfifo');
+  await t.throwsAsync(delay('b', LONG_MS), { message: /queueing discipline of its own/ });
   await waitFor(isWhole);
 });
