@@ -2,11 +2,10 @@
  * The pod condition in which a node's agent lists the pod's chaos faults, so that the role `view` can see them. Each
  * has its end time, because a node that is down cannot remove it. Pure.
  */
+import { FAULT_CONDITION } from '../messages/chaos.js';
 import type { Pod } from '../meta/object.js';
 import { formatTime, parseTime } from '../meta/time.js';
 import { type PodFault, type PodFaultAction, podFaultActions } from './pod-faults-api.js';
-
-export const FAULT_CONDITION = 'troupe.dev/FaultInjected';
 
 export interface ActivePodFault {
   /** What a request to end the fault must name. */

@@ -72,6 +72,9 @@ export interface ChaosResult {
   readonly what: string;
 }
 
+/** The pod condition in which an agent reports faults; see schemas/chaos/active-pod-faults.ts. */
+export const FAULT_CONDITION = 'troupe.dev/FaultInjected';
+
 export const chaosLimits = {
   /** Concurrent faults per process. */
   faultsMax: 32,

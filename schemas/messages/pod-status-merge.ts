@@ -1,5 +1,5 @@
 /** Merges an agent's reported pod status with the stored one to get the status to commit. Pure. */
-import { FAULT_CONDITION } from '../chaos/active-pod-faults.js';
+import { FAULT_CONDITION } from './chaos.js';
 import { CLAIM_FIELDS } from '../kinds/pod/claim-fields.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';

@@ -35,8 +35,9 @@ export function commandFacts(line: string): string[] {
       ...values.map((value) => `default ${value}`),
     ];
   });
-  // An optional argument may still be given, and a last optional one may be left out.
-  const forms = [usage, usage.replace(/ \[(?!options)[\w.]+]$/, '')];
+  // An optional argument may still be given, and the last optional ones may be left out.
+  const withoutLast = (form: string) => form.replace(/ \[(?!options)[\w.]+]$/, '');
+  const forms = [usage, withoutLast(usage), withoutLast(withoutLast(usage))];
   const given = forms.map((form) => form.replaceAll(/\[(?!options)([\w.]+)]/g, '<$1>'));
   return [...new Set([...forms, ...given]), ...facts.map((fact) => `${usage}: ${fact}`)];
 }

@@ -1,7 +1,7 @@
 /** What the faults promise. The namespace `other` has pods with the same names and labels as the targets. */
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
-import { FAULT_CONDITION } from '../../../../schemas/chaos/active-pod-faults.js';
+import { FAULT_CONDITION } from '../../../../schemas/messages/chaos.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { until, waitFor } from '../../../harness/deadlines.js';
 import { assertExit, type FaultLab, IMAGE } from './fault-lab.js';

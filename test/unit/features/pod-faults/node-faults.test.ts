@@ -7,9 +7,10 @@ import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
 import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
-import { activePodFaults, FAULT_CONDITION, faultCondition } from '../../../../schemas/chaos/active-pod-faults.js';
+import { activePodFaults, faultCondition } from '../../../../schemas/chaos/active-pod-faults.js';
 import type { PodFaultAction } from '../../../../schemas/chaos/pod-faults-api.js';
 import { NotFoundError } from '../../../../schemas/errors.js';
+import { FAULT_CONDITION } from '../../../../schemas/messages/chaos.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
