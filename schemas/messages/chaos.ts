@@ -74,6 +74,9 @@ export interface ChaosResult {
   readonly refusal?: { readonly code: number; readonly reason: string };
 }
 
+/** The pod condition in which an agent reports faults; see schemas/chaos/active-pod-faults.ts. */
+export const FAULT_CONDITION = 'troupe.dev/FaultInjected';
+
 export const chaosLimits = {
   /** Concurrent faults per process. */
   faultsMax: 32,
