@@ -13,6 +13,7 @@ import { Credentials } from './credentials.js';
 import { Membership } from './membership.js';
 import { NodeObjects } from './node-objects.js';
 import { NodeSet } from './node-set.js';
+import { OutageMarks } from './outage-marks.js';
 import { PartFaults } from './part-faults.js';
 import { PartSpecs } from './part-specs.js';
 import { PartStarter } from './part-starter.js';
@@ -76,14 +77,19 @@ export class DistributedCluster {
     const starter = new PartStarter(plan, clusterId, nodes);
     const objects = new NodeObjects(plan.dataDirectory);
     const parts = new Parts({ ...ports, starter, onChange });
-    const faults = new PartFaults({
+    const faults: PartFaults = new PartFaults({
       ...ports,
       parts,
       powerOff: async (node) => nodes.get(node).container?.powerOff(),
       setCuts: (cuts) => nodes.setCuts(cuts),
       readSites: () => objects.readSites(),
-      onChange,
+      onChange() {
+        onChange();
+        marks.update();
+      },
     });
+    const marks = new OutageMarks(faults, objects, ports.clock);
+    marks.update(); // An earlier supervisor may have died during a fault.
     const specs = new PartSpecs(plan, new Credentials(plan.dataDirectory));
     const membership = new Membership({ plan, specs, parts, nodes, faults, objects, clock: ports.clock });
     this.#cleanups.push(
@@ -91,6 +97,7 @@ export class DistributedCluster {
       () => nodes.close(),
       () => membership.stop(),
       () => faults.stop(),
+      () => marks.stop(),
     );
     return { membership, faults };
   }

@@ -1,5 +1,6 @@
 /** The Nodes and Sites of a distributed cluster, through its API. */
 import { ClusterClient, MACHINE_CLIENT, ServerError } from '../../client/cluster-client.js';
+import { formatNodeOutage, NODE_OUTAGE_ANNOTATION, type NodeOutage } from '../../schemas/chaos/node-outage.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
@@ -47,6 +48,18 @@ export class NodeObjects {
       });
       return isNew;
     });
+  }
+
+  /** Annotates exactly these nodes. Idempotent. */
+  async markOutages(outages: ReadonlyMap<string, NodeOutage>): Promise<void> {
+    for (const { metadata } of await this.#list()) {
+      const outage = outages.get(metadata.name);
+      const text = outage && formatNodeOutage(outage);
+      if (metadata.annotations?.[NODE_OUTAGE_ANNOTATION] === text) continue;
+      const body = { metadata: { annotations: { [NODE_OUTAGE_ANNOTATION]: text ?? null } } };
+      const call = { body, contentType: 'application/merge-patch+json' };
+      await this.#use((client) => client.json('PATCH', `${NODES}/${metadata.name}`, call).catch(falseIf(404)));
+    }
   }
 
   /** Idempotent. */

@@ -1,6 +1,7 @@
 /** The faults that the supervisor of a distributed cluster injects into its parts. */
 import { type Clock, sleep, type Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import type { NodeOutage } from '../../schemas/chaos/node-outage.js';
 import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import { type ChaosResult, chaosLimits } from '../../schemas/messages/chaos.js';
 import type { PartFault, PartReport, SupervisorReport, TimedPartFault } from '../../schemas/messages/supervisor.js';
@@ -23,13 +24,15 @@ interface Active {
   readonly fault: TimedPartFault;
   readonly nodes: readonly string[];
   readonly endMs: number;
+  /** By the time of day. */
+  readonly outage: NodeOutage;
   readonly timer: Timer;
   /** An early end waits for it. */
   applying?: Promise<void>;
 }
 
 /** The reply crosses NATS and the gateway, either of which may be the target. */
-const REPLY_GRACE_MS = 200;
+const REPLY_GRACE_MS = 250;
 /** Long enough for a host's lease to expire, so that its shards move. */
 const RESTART_AFTER_MS = 3_000;
 
@@ -46,9 +49,15 @@ export class PartFaults {
     return [...this.#active.values()].map(({ fault, endMs }) => ({ ...fault, leftMs: Math.max(0, endMs - nowMs) }));
   }
 
+  /** By node. Of two faults, the one that ends later counts. */
+  get outages(): ReadonlyMap<string, NodeOutage> {
+    const lastEndingLast = [...this.#active.values()].sort((a, b) => a.endMs - b.endMs);
+    return new Map(lastEndingLast.flatMap(({ nodes, outage }) => nodes.map((node) => [node, outage] as const)));
+  }
+
   /** Whether a fault keeps the node from the control plane. */
   affects(node: string): boolean {
-    return [...this.#active.values()].some(({ nodes }) => nodes.includes(node));
+    return this.outages.has(node);
   }
 
   async describe(): Promise<SupervisorReport> {
@@ -114,7 +123,8 @@ export class PartFaults {
     const expire = (): Promise<void> =>
       this.#end(key).catch(({ message }: Error) => logger.error({ key, error: message }, 'failed to end a fault'));
     const timer = clock.after(fault.forMs, () => void expire());
-    const active: Active = { fault, nodes, endMs: clock.monotonic() + fault.forMs, timer };
+    const outage = { action: fault.action, startsAtMs: clock.now(), endsAtMs: clock.now() + fault.forMs };
+    const active: Active = { fault, nodes, outage, endMs: clock.monotonic() + fault.forMs, timer };
     this.#active.set(key, active);
     onChange();
     active.applying = fault.action === 'power-off' ? this.#powerOff(fault.name) : this.#applyCuts();

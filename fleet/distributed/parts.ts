@@ -61,13 +61,16 @@ export class Parts {
   }
 
   get reports(): PartReport[] {
-    return [...this.#parts.values()].map(({ spec: { kind, name, site }, state, starts }) => ({
-      kind,
-      name,
-      state,
-      restarts: Math.max(0, starts - 1),
-      site,
-    }));
+    return [...this.#parts.values()].map(
+      ({ spec: { kind, name, site }, state, starts, failures, lastLine, isHeld }) => ({
+        kind,
+        name,
+        state,
+        restarts: Math.max(0, starts - 1),
+        error: failures > 1 && !isHeld ? lastLine : undefined,
+        site,
+      }),
+    );
   }
 
   /** Makes these the only parts. Resolves when the others have stopped. */

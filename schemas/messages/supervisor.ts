@@ -22,6 +22,8 @@ export interface PartReport {
   readonly name: string;
   readonly state: 'starting' | 'running' | 'restarting' | 'powered-off';
   readonly restarts: number;
+  /** Of a part that fails to start: what it has said last. */
+  readonly error?: string | undefined;
   /** Of a node. */
   readonly site?: string | undefined;
 }

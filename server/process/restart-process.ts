@@ -2,11 +2,18 @@
 import { sendRestartSignals } from '../../runtime/programs/restart-signals.js';
 import { isStopping } from './stop-signals.js';
 
+let isLeftToParent = false;
+
+/** For a process whose parent talks to it on its standard streams, which a new run could not take over. */
+export function leaveRestartsToParent(): void {
+  isLeftToParent = true;
+}
+
 /** A process that was asked to stop only exits. */
 export function restartProcess(): void {
   sendRestartSignals();
   try {
-    if (isStopping()) return;
+    if (isStopping() || isLeftToParent) return;
     process.execve!(process.execPath, [process.execPath, ...process.execArgv, ...process.argv.slice(1)], process.env);
   } finally {
     process.kill(process.pid, 'SIGKILL');

@@ -16,6 +16,7 @@ import type { ApiOutage } from './api-outage.js';
 import { ChaosError } from './chaos-error.js';
 import { ClusterObserver } from './cluster-observer.js';
 import type { DownNodes } from './down-nodes.js';
+import { affectsNodes, NodeReturns } from './node-returns.js';
 import { type FaultTargets, injectAction } from './inject-action.js';
 import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
 import type { RunTimeline } from './record/run-timeline.js';
@@ -54,6 +55,9 @@ export class ChaosRun {
   /** Undefined if the plan's faults work in any cluster. */
   #status: FaultStatus | undefined;
   #hasFaultsToClear = false;
+  /** The nodes and sites that must return before these faults count as recovered, by the faults' indexes. */
+  readonly #awaitedNodes = new Map<number, string>();
+  readonly #nodeReturns: NodeReturns;
   #pausedUntilMs = 0;
   /** Undefined before the fault phase. */
   #startedMs: number | undefined;
@@ -67,6 +71,7 @@ export class ChaosRun {
     const { admin, client, probes } = deps;
     const { writesPerSecond } = plan;
     this.#random = new SeededRandom(seed);
+    this.#nodeReturns = new NodeReturns(admin, () => performance.now());
     this.#stop = AbortSignal.any([interrupt, this.#failure.signal]);
     const namespace = `chaos-${process.pid.toString(36)}-${seed.toString(36)}`;
     const load = client && writesPerSecond > 0 ? { client, namespace, writesPerSecond } : undefined;
@@ -163,6 +168,8 @@ export class ChaosRun {
     if (target === 'host') this.#observer?.faultedHosts.add(name);
     if (action.kind === 'outage') this.deps.downNodes.add(action, name);
     const parts = this.#status?.supervisor?.parts;
+    const isSupervised = parts?.some((part) => part.name === name || part.site === name);
+    if (isSupervised && affectsNodes(action, target)) this.#awaitedNodes.set(this.#done.length, name);
     if (action.kind !== 'kill' || !parts) return;
     this.deps.outage.expectAfterKill(target);
     if (isServer(target))
@@ -178,6 +185,8 @@ export class ChaosRun {
     for (const [index, fromMs] of this.#recovering) {
       if (performance.now() < fromMs || this.#observer?.isHealthySince(fromMs) === false) continue;
       if (this.#monitor?.isSteadySince(fromMs, recoveryResolutionMs) === false) continue;
+      const node = this.#awaitedNodes.get(index);
+      if (node !== undefined && !this.#nodeReturns.isBackSince(node, fromMs)) continue;
       const [fault, recoveryMs] = [this.#done[index]!, performance.now() - fromMs];
       this.#recovering.delete(index);
       this.#done[index] = { ...fault, recoveryMs };

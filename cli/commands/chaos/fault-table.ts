@@ -9,6 +9,8 @@ export interface FaultFlag {
   readonly byDefault?: string;
   /** Using only the last of several would strike other targets than the user meant. */
   readonly isSingle?: true;
+  /** Several occurrences are joined with commas. */
+  readonly isList?: true;
 }
 
 export interface FaultSyntax {
@@ -42,7 +44,7 @@ const LABELS: FaultFlag = {
 const POD_FLAGS: readonly FaultFlag[] = [
   { name: 'namespace', short: 'n', value: 'name', help: 'Namespace of the pods', isSingle: true },
   LABELS,
-  { name: 'node', value: 'names', help: "Only pods on these nodes: m1,m2, or '*' for a random one", isSingle: true },
+  { name: 'node', value: 'names', help: "Only pods on these nodes: m1,m2, or '*' for a random one", isList: true },
   { name: 'one', help: 'Pick one of the matching pods at random' },
 ];
 

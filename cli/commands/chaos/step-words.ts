@@ -21,7 +21,8 @@ export function readStep(line: string): FaultWords {
 }
 
 /** Throws ChaosError if the flag may be given only once, and already has a value. */
-export function acceptValue({ name, isSingle }: FaultFlag, value: string, earlier: string | undefined): string {
+export function acceptValue({ name, isSingle, isList }: FaultFlag, value: string, earlier: string | undefined): string {
+  if (isList && earlier !== undefined) return `${earlier},${value}`;
   if (!isSingle || earlier === undefined) return value;
   const fix = name === 'namespace' ? 'a fault has one namespace' : `write --${name} ${earlier},${value}`;
   throw new ChaosError(`--${name} is repeated; ${fix}`);

@@ -29,6 +29,6 @@ export function addCluster(program: Command): void {
     .description('Remove a host after it has handed over its shards, or drain a node and delete it with its volumes')
     .addArgument(kindArgument())
     .argument('<name>', 'Its name, as `troupe status` lists it')
-    .option('--yes', "Delete the node's volumes, and its pods that have no controller, without asking", false)
+    .option('--yes', 'Delete the claims on the node, and its pods that have no controller, without asking', false)
     .action(async (kind, name, options) => (await load()).remove(kind, name, options));
 }

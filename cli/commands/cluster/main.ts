@@ -6,6 +6,7 @@ import { type DistributedStatus, readStatus } from '../../../fleet/distributed/s
 import { requestChange } from '../../../fleet/distributed/supervisor-bus.js';
 import { evictAllPods, podsToEvict, setCordoned } from '../../../fleet/maintenance/evict-pods.js';
 import { readLocalClaims } from '../../../fleet/maintenance/local-claims.js';
+import { ForegroundClock, pollUntil } from '../../../runtime/process/clock.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { isUnmanaged } from '../../../schemas/workloads/drain-rules.js';
@@ -17,6 +18,7 @@ import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { describeCluster } from '../../cluster/describe-clusters.js';
 import { requireLocal } from '../../cluster/require-cluster.js';
+import { ignoreCodes } from '../backup/list-items.js';
 
 type Kind = MembershipChange['kind'];
 
@@ -25,6 +27,8 @@ interface Options {
   readonly site?: string;
   readonly yes?: boolean;
 }
+
+const RELEASE_POLL = { deadlineMs: 20_000, intervalMs: 250 };
 
 type Cluster = DistributedStatus & { readonly dataDirectory: string };
 
@@ -83,10 +87,12 @@ async function drain(name: string, cluster: Cluster, options: Options): Promise<
   assertReachable(name, cluster);
   const client = await ClusterClient.connect({ data: cluster.dataDirectory });
   try {
-    if (!(await confirmLosses(name, client, options))) return false;
+    const claims = await readLocalClaims([name], client);
+    if (!(await confirmLosses(name, claims, client, options))) return false;
     const progress = new Progress();
     await setCordoned([name], true, client);
     await progress.step(`Evicting pods from ${name}`, () => evictAllPods([name], client, progress));
+    if (claims.length > 0) await progress.step('Deleting its claims', () => deleteClaims(claims, name, client));
     return true;
   } finally {
     client.close();
@@ -102,11 +108,31 @@ function assertReachable(name: string, { parts, faults }: Cluster): void {
     );
 }
 
-async function confirmLosses(name: string, client: ClusterClient, { yes }: Options): Promise<boolean> {
-  const claims = await readLocalClaims([name], client);
+/** They would stay bound to a node that never returns. A StatefulSet creates new ones. */
+async function deleteClaims(claims: readonly string[], node: string, client: ClusterClient): Promise<void> {
+  for (const claim of claims) {
+    const [namespace, name] = claim.split('/');
+    await client
+      .json('DELETE', `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`)
+      .catch(ignoreCodes(404));
+  }
+  // Only the node's agent can release the volumes. A retained one stays.
+  await pollUntil(
+    new ForegroundClock(),
+    RELEASE_POLL,
+    async () => (await readLocalClaims([node], client)).length === 0,
+  );
+}
+
+async function confirmLosses(
+  name: string,
+  claims: readonly string[],
+  client: ClusterClient,
+  { yes }: Options,
+): Promise<boolean> {
   const pods = (await podsToEvict([name], client)).filter(isUnmanaged).map(keyOfObject);
   const losses = [
-    ...claims.map((claim) => `the data of the PersistentVolumeClaim ${claim}`),
+    ...claims.map((claim) => `the PersistentVolumeClaim ${claim} with its data`),
     ...pods.map((pod) => `the pod ${pod}, which has no controller`),
   ];
   if (losses.length === 0) return true;

@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { LinkedBus } from '../../../bus/link/linked-bus.js';
+import type { NodeContainerLink } from '../../../features/feature.js';
 import type { FindLogins } from '../../../node-agent/containers/node-logins.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-labels.js';
@@ -17,9 +18,10 @@ import { type Machine, startMachine } from '../../../server/node/machine.js';
 import { persistMachine } from '../../../server/node/persisted-machine.js';
 import { resolveMachineOptions } from '../../../server/node/resolve-machine-options.js';
 import { listen } from '../../../server/process/listen.js';
-import { processPorts } from '../../../server/process/process-ports.js';
+import { type Cleanups, processPorts, runCleanups } from '../../../server/process/process-ports.js';
 import { Progress } from '../../../server/process/progress.js';
 import { writeRunFile } from '../../../server/process/run-file.js';
+import { startAgentWatchdog } from '../../../server/watchdog/start-agent-watchdog.js';
 import type { EngineMachine } from './engine-machine.js';
 import { findOfferedPorts } from './offered-ports.js';
 import { relayingLogger } from './relaying-logger.js';
@@ -31,10 +33,11 @@ const CONNECTIONS_MAX = 1_024;
 /** Resolves when the link has closed and the agent has stopped. `onPoll` is called while `troupe up` is alive. */
 export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPoll: () => void): Promise<void> {
   let machine: Machine | undefined;
+  const cleanups: Cleanups = [];
   const streams = new LinkStreams(link);
   link.handle('start', async (start: NodeStart) => {
     const engineMachine = await opening;
-    machine = await startAgent(start, engineMachine, link, streams);
+    machine = await startAgent(start, engineMachine, { link, streams }, cleanups);
     const services = start.context.network === 'on' ? machine.agent?.feeds.subscribe(serviceFeed) : undefined;
     const mirror = new LogMirror(engineMachine.dataDirectory);
     let addresses: ReadonlyMap<number, string> = new Map();
@@ -53,13 +56,14 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
   });
   await link.closed;
   await machine?.stop();
+  await runCleanups(cleanups);
 }
 
 async function startAgent(
   { choice, context, isIngressProxyOff, hasPodsApi, clientHost }: NodeStart,
   { dataDirectory, hostNetwork, asRoot, hostRoot }: EngineMachine,
-  link: Link,
-  streams: LinkStreams,
+  { link, streams }: NodeContainerLink,
+  cleanups: Cleanups,
 ): Promise<Machine> {
   const ports = processPorts(relayingLogger(link), new Progress());
   const options = await resolveMachineOptions({ ...choice, runtime: 'docker' }, dataDirectory, ports.progress);
@@ -69,9 +73,12 @@ async function startAgent(
   writeRunFile(dataDirectory, { url: '', runtime: 'docker' });
   const logins: FindLogins = (reference) => link.call('logins', reference);
   const relay = (kind: RelayedServer['kind'], address: string) => relayServer(kind, address, link, streams);
+  const { containment, earlierRestarts } = startAgentWatchdog(choice, { ...ports, dataDirectory, cleanups });
   return startMachine(options, {
     ...ports,
     ...context,
+    containment,
+    registration: { earlierRestarts },
     bus: new LinkedBus(link, streams),
     dataDirectory,
     isControlPlane: true,

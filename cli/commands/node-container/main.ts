@@ -9,6 +9,7 @@ import { type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/di
 import { DONE, ENGINE_SOCKET, VOLUME_MOUNT } from '../../../server/node/container/messages.js';
 import { dockerImageStore } from '../../../server/node/runtimes/docker-images.js';
 import { Progress } from '../../../server/process/progress.js';
+import { leaveRestartsToParent } from '../../../server/process/restart-process.js';
 import { EngineMachine } from './engine-machine.js';
 
 /** The agent exits after this time without a poll, in case the engine has not passed on the end of its input. */
@@ -53,6 +54,7 @@ async function serveDistributedAgent(clusterId: string): Promise<void> {
 }
 
 function openLink(): { readonly link: Link; readonly onPoll: () => void } {
+  leaveRestartsToParent();
   const link = new Link(Duplex.from({ readable: process.stdin, writable: process.stdout }));
   let silence: NodeJS.Timeout | undefined;
   void link.closed.then(() => setTimeout(() => process.exit(1), STOP_MS_MAX));

@@ -22,5 +22,6 @@ export function describeParts({ parts, faults }: DistributedParts, nowMs: number
     part.site ?? '-',
     faultsOf(part) || '-',
   ]);
-  return columnsOf([['PART', 'STATE', 'RESTARTS', 'SITE', 'FAULT'], ...rows]);
+  const errors = parts.flatMap(({ name, error }) => (error ? `${name} fails to start: ${error}` : []));
+  return [...columnsOf([['PART', 'STATE', 'RESTARTS', 'SITE', 'FAULT'], ...rows]), ...errors];
 }

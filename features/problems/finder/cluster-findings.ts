@@ -20,6 +20,7 @@ import {
   sinceOf,
   timeOr,
 } from './finding.js';
+import { outageAdviceOf } from './fault-findings.js';
 import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../../schemas/sites/neighbors.js';
 import { findUnreachableNeighbors } from './neighbor-findings.js';
 
@@ -150,6 +151,7 @@ export function findInNode(node: KubeObject): Finding[] {
       advice: failing
         ? "Check the container runtime and the agent's log on the machine."
         : 'Check that the machine is on, that its agent runs, and that it can reach the control plane.',
+      ...outageAdviceOf(node),
     },
     ...findDuplicate(node),
   ];

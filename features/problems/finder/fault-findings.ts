@@ -1,6 +1,8 @@
-/** Finds the chaos faults that are active in a pod. Pure. */
-import { type ActivePodFault, activePodFaults, FAULT_CONDITION } from '../../../schemas/chaos/active-pod-faults.js';
-import type { Pod } from '../../../schemas/meta/object.js';
+/** Finds the chaos faults that are active in a pod or on a node. Pure. */
+import { type ActivePodFault, activePodFaults } from '../../../schemas/chaos/active-pod-faults.js';
+import { nodeOutageOf } from '../../../schemas/chaos/node-outage.js';
+import { FAULT_CONDITION } from '../../../schemas/messages/chaos.js';
+import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { conditionWith, type Finding, sinceOf } from './finding.js';
@@ -18,6 +20,27 @@ export function findFaults(pod: Pod): Finding[] {
     command: `troupe chaos calm -n ${pod.metadata.namespace}`,
   }));
 }
+
+export function findOutage(node: KubeObject): Finding[] {
+  const outage = nodeOutageOf(node);
+  if (!outage) return [];
+  const effect = outage.action === 'power-off' ? 'powered off' : 'cut off';
+  return [
+    {
+      reason: 'FaultInjected',
+      sinceMs: outage.startsAtMs,
+      untilMs: outage.endsAtMs,
+      cause: `A chaos fault is active: the node is ${effect} until ${formatTime(outage.endsAtMs)}.`,
+      ...WAIT_FOR_OUTAGE,
+    },
+  ];
+}
+
+/** Replaces the advice for a node that has failed, if that is a chaos fault. */
+export const outageAdviceOf = (node: KubeObject): Pick<Finding, 'advice' | 'command'> | undefined =>
+  nodeOutageOf(node) && WAIT_FOR_OUTAGE;
+
+const WAIT_FOR_OUTAGE = { advice: 'Wait for the end of the chaos fault, or end it.', command: 'troupe chaos calm' };
 
 const describeFault = ({ description, endsAtMs }: ActivePodFault): string =>
   `${description} until ${formatTime(endsAtMs)}`;

@@ -3,7 +3,7 @@ import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { controllerOf, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
 import { findInMember, findInPlacement, withPropagation } from './federation-findings.js';
-import { findFaults } from './fault-findings.js';
+import { findFaults, findOutage } from './fault-findings.js';
 import { type Finding, MINUTE } from './finding.js';
 import { findDirectoryFailure, findInManifestFile, isDirectoryFailure } from './manifest-findings.js';
 import { findInHelmChart } from './helm-findings.js';
@@ -39,7 +39,7 @@ const sinkRules = [
 
 /** Nodes come first, because a failed node explains its pods. Pods explain their owners, so they come next. */
 export const rules: readonly Rule[] = [
-  { type: 'nodes', find: findInNode },
+  { type: 'nodes', find: (node) => [...findInNode(node), ...findOutage(node)] },
   { type: 'pods', find: (pod) => [...findInPod(pod as Pod), ...findFaults(pod as Pod)] },
   { type: 'deployments.apps', find: withPropagation(findInDeployment) },
   {

@@ -18,6 +18,7 @@ import { siteOfNode } from '../../../schemas/sites/site.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
 import { conditionWith, type Finding, sinceOf } from './finding.js';
+import { outageAdviceOf } from './fault-findings.js';
 import type { ProblemScope } from './problem-scope.js';
 
 const parsedNodes = new WeakMap<CacheEntry, { readonly isSilent: boolean; readonly mute: readonly string[] }>();
@@ -58,6 +59,7 @@ const findingFor = (node: Node, texts: Pick<Finding, 'cause' | 'advice' | 'comma
   reason: 'WaitsForMachine',
   sinceMs: sinceOf(node, conditionWith(node, 'Ready', 'Unknown')),
   ...texts,
+  ...outageAdviceOf(node),
 });
 
 function waitsForData(node: Node, claims: readonly string[]): Finding {

@@ -15,6 +15,7 @@ import { findHold, type HostMount } from '../../../node-agent/volumes/held-host-
 import type { Logger } from '../../../runtime/process/logger.js';
 import { BackOff } from '../../../schemas/back-off.js';
 import { features } from '../../features.js';
+import type { StallLimitFlag } from '../../flags/containment-flags.js';
 import { TEST_SIGNAL, writeDataPathState } from '../data-path-file.js';
 import { openMachineLogins } from '../machine-logins.js';
 import type { Machine, MachineDependencies } from '../machine.js';
@@ -30,7 +31,7 @@ import { dialAsStream, streamOfSocket } from '../../../bus/link/socket-stream.js
 export interface ContainerNodeOptions {
   readonly name: string;
   /** The flags for the agent. */
-  readonly choice: MachineChoice & { readonly edgePorts: string };
+  readonly choice: MachineChoice & StallLimitFlag & { readonly edgePorts: string };
 }
 
 const LOOPBACK = '127.0.0.1';

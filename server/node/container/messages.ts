@@ -1,4 +1,5 @@
 /** What `troupe up` and the process in the node's container send each other. Both are always of the same build. */
+import type { StallLimitFlag } from '../../flags/containment-flags.js';
 import type { MachineDependencies } from '../machine.js';
 import type { MachineChoice } from '../resolve-machine-options.js';
 import type { LogCursors, LogPiece } from './log-mirror.js';
@@ -12,7 +13,7 @@ export const INSTALLATION = '/opt/troupe';
 
 /** The argument of the call `start`, which returns once the node is registered. */
 export interface NodeStart {
-  readonly choice: MachineChoice;
+  readonly choice: MachineChoice & StallLimitFlag;
   readonly context: Pick<MachineDependencies, 'clusterId' | 'serviceRange' | 'services6' | 'network' | 'policies'> & {
     readonly name: string;
   };

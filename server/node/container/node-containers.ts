@@ -10,7 +10,7 @@ import type { DockerInfo } from '../../../node-agent/containers/docker/host-info
 import { labels } from '../../../node-agent/containers/identity.js';
 import { ensurePauseImage, PAUSE_IMAGE } from '../../../node-agent/containers/docker/pause-image.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
-import type { Clock } from '../../../runtime/process/clock.js';
+import { type Clock, pollUntil } from '../../../runtime/process/clock.js';
 import type { Progress } from '../../process/progress.js';
 import { nodeContainerName } from './container-record.js';
 import { type BridgeAddress, ENGINE_SOCKET, VOLUME_MOUNT } from './messages.js';
@@ -23,6 +23,7 @@ const LABEL = 'io.troupe.node-of';
 const CAPABILITIES = ['DAC_READ_SEARCH', 'NET_ADMIN', 'NET_RAW', 'SYS_ADMIN', 'SYS_CHROOT', 'SYS_NICE', 'SYS_PTRACE'];
 /** As for the kubelet. */
 const OOM_SCORE_ADJ = -999;
+const POWER_OFF_POLL = { deadlineMs: 15_000, intervalMs: 100 };
 const NO_LOG = { Type: 'none', Config: {} };
 
 type ContainerCreateOptions = Parameters<Engine['docker']['createContainer']>[0];
@@ -38,7 +39,7 @@ export class NodeContainers {
   constructor(
     private readonly docker: DockerAddress,
     readonly clusterId: string,
-    clock: Clock,
+    private readonly clock: Clock,
     files?: Buffer,
   ) {
     this.#files = files;
@@ -80,11 +81,13 @@ export class NodeContainers {
     // The stopped container tells `troupe down` that the node has a mount on the engine's machine.
     if (await this.findAddress()) await engine.call((docker) => docker.getContainer(this.#networkName).kill());
     const filters = { label: [`${labels.cluster}=${this.clusterId}`] };
-    const running = await engine.call((docker) => docker.listContainers({ filters }));
-    // A container may exit by itself meanwhile, so the result is what counts.
-    await Promise.allSettled(running.map(({ Id }) => engine.call((docker) => docker.getContainer(Id).kill())));
-    const left = await engine.call((docker) => docker.listContainers({ filters }));
-    if (left.length > 0) throw new Error(`the engine has failed to kill ${left.length} of the node's containers`);
+    // The engine lists a killed container for a moment, and a start that was under way may add one.
+    const isOff = await pollUntil(this.clock, POWER_OFF_POLL, async () => {
+      const running = await engine.call((docker) => docker.listContainers({ filters }));
+      await Promise.allSettled(running.map(({ Id }) => engine.call((docker) => docker.getContainer(Id).kill())));
+      return running.length === 0;
+    });
+    if (!isOff) throw new Error("the engine does not kill the node's containers");
   }
 
   /** Sends SIGKILL to a process that runs in the node's container. */

@@ -18,9 +18,9 @@ export async function prepareContainerNode(
 ): Promise<ContainerNodeOptions> {
   const info = await prepareEngine(docker, progress);
   const { allowedUnsafeSysctls, seccompDefault, systemReserved, evictionHard, dnsUpstream, dns, yes } = flags;
-  const { logArchiveSize, logRetention, edgePorts } = flags;
+  const { logArchiveSize, logRetention, edgePorts, stallLimit } = flags;
   const own = { allowedUnsafeSysctls, seccompDefault, systemReserved, evictionHard, dnsUpstream, dns, yes };
-  const choice = { ...own, ...pickIngressProxyFlags(flags), logArchiveSize, logRetention, edgePorts };
+  const choice = { ...own, ...pickIngressProxyFlags(flags), logArchiveSize, logRetention, edgePorts, stallLimit };
   return { name: info.Name ?? 'node', choice: { ...choice, serviceDriver: 'nftables' } };
 }
 

@@ -52,7 +52,10 @@ withServers(
     await troupe('chaos', 'cut-off', 'site/shop', '--for', '5m');
     t.regex(await troupe('status'), /^node-2 +running +0 +shop +cut-off site/m);
     await t.throwsAsync(troupe('chaos', 'kill', 'actor/node-agent/node-2'), { message: /cannot kill/ });
+    const readProblems = () => troupe('problems').catch(({ stdout }) => stdout);
+    await until(readProblems, (text) => /node-2[^]*the node is cut off until[^]*chaos calm/.test(text));
     await troupe('chaos', 'calm');
+    await until(readProblems, (text) => !text.includes('chaos'));
 
     t.is(
       (await api('POST', '/api/v1/namespaces/default/configmaps', JSON.stringify({ metadata: { name: 'kept' } })))

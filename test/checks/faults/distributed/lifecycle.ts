@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/deadlines.js';
+import { eventually, until } from '../../../harness/deadlines.js';
 import { tracesOn } from '../../../harness/platforms/engine-traces.js';
 import type { Platform } from '../../../harness/platforms/platform.js';
 import { startUserMachine, type User, type UserMachine } from '../../../harness/platforms/user-machine.js';
@@ -32,7 +32,11 @@ export const platform: Platform = {
     });
     await progress.step('Killing each kind of process', () => killProcesses(user));
     await progress.step("Searching the hosts' logs and Events", async () => {
-      await until(() => user.troupe('logs', '--system', '--grep', 'starting host'), (text) => text.includes('starting host'), WAIT_MS);
+      await until(
+        () => user.troupe('logs', '--system', '--grep', 'starting host'),
+        (text) => text.includes('starting host'),
+        WAIT_MS,
+      );
       assert.match(await user.troupe('logs', '--events'), /Scheduled/);
     });
     await progress.step('Cutting off a node', () => cutOffNode(user));
@@ -79,6 +83,8 @@ async function untilAllAnswer(user: User, count: number): Promise<void> {
   await until(collect, (size) => size >= count, WAIT_MS);
 }
 
+const configMap = (name: string): object => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
+
 async function killProcesses(user: User): Promise<void> {
   const targets = {
     nats: 'nats',
@@ -88,7 +94,7 @@ async function killProcesses(user: User): Promise<void> {
     'agent/node-1': 'node-1',
   };
   for (const [target, name] of Object.entries(targets)) {
-    await user.troupe('k', 'create', 'configmap', `before-${name}`);
+    await apply(user, configMap(`before-${name}`));
     await until(
       () => user.troupe('chaos', 'kill', target).catch(String),
       (text) => text.includes('killed'),
@@ -97,11 +103,7 @@ async function killProcesses(user: User): Promise<void> {
     const isBack = ({ distributed }: Status): boolean =>
       distributed.parts.some((part) => part.name === name && part.state === 'running' && part.restarts > 0);
     await until(() => readStatus(user), isBack, WAIT_MS);
-    await until(
-      () => user.troupe('k', 'create', 'configmap', `after-${name}`).catch(String),
-      (text) => /created|already/.test(text),
-      WAIT_MS,
-    );
+    await eventually(() => apply(user, configMap(`after-${name}`)), { withinMs: WAIT_MS });
     await user.troupe('k', 'get', 'configmap', `before-${name}`);
   }
   const restarts = (await readPods(user)).map(({ status }) => status?.containerStatuses?.[0]?.restartCount);
@@ -155,6 +157,7 @@ async function removeNode({ user, docker }: UserMachine): Promise<void> {
   assert.match(await user.troupe('cluster', 'remove', 'node', 'node-3', '--yes'), /node\/node-3 removed/);
   assert.equal(await countVolumes(), volumes - 1);
   assert.doesNotMatch(await user.troupe('k', 'get', 'nodes'), /node-3/);
+  assert.deepEqual(await readItems(user, 'pvc,pv'), []);
   await untilAllAnswer(user, 3);
 }
 

@@ -110,7 +110,6 @@ test('a fault is formatted as it is parsed, and an invalid one is refused', (t) 
     'freeze pod a --for 11m': /at most 10 minutes/,
     'isolate pod a --rate 1 --for 5s': /has no --rate/,
     'isolate pod a --for 5s --node': /--node takes/,
-    'isolate pod a --for 5s --node m1 --node m2': /--node is repeated/,
     'latency pod a --for 5s': /--by must be/,
     'latency pod a --by 11s --for 5s': /--by must be/,
     'delay deployment/a --for 5s': /use latency/,

@@ -87,3 +87,10 @@ test('`pod A/B` is a namespace and a pod, and is refused if it is also a workloa
   await t.throwsAsync(select('pod deployment/web'), { message: /"deployment\/web --one" or "pod web -n deployment"$/ });
   t.deepEqual(await select('pod web -n deployment'), ['web']);
 });
+
+test('a repeated --node means all of the nodes', (t) => {
+  t.deepEqual(
+    parseAction('isolate pod a --for 5s --node m1 --node m2'),
+    parseAction('isolate pod a --for 5s --node m1,m2'),
+  );
+});

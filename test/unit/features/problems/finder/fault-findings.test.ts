@@ -1,10 +1,7 @@
 import test from 'ava';
 import { findFaults } from '../../../../../features/problems/finder/fault-findings.js';
-import {
-  type ActivePodFault,
-  FAULT_CONDITION,
-  faultCondition,
-} from '../../../../../schemas/chaos/active-pod-faults.js';
+import { type ActivePodFault, faultCondition } from '../../../../../schemas/chaos/active-pod-faults.js';
+import { FAULT_CONDITION } from '../../../../../schemas/messages/chaos.js';
 import type { Pod } from '../../../../../schemas/meta/object.js';
 import { objectStatus } from '../../../../../schemas/windows/object-status.js';
 import { anObject, inShop } from '../../../../harness/fixtures/rehearsal-manifests.js';
