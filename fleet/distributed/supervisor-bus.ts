@@ -54,13 +54,14 @@ export async function requestChange(
   ports: ProcessPorts,
 ): Promise<MembershipResult> {
   const bus = await connect(address, OPERATOR, ports);
-  return new AdminRequests(bus, ports.random)
-    .ask<MembershipResult>(adminSupervisorSubject, 'change', change, CHANGE_MS_MAX)
-    .catch((error: Error) => {
-      if (error instanceof StatusError) throw error;
-      throw new Error(
-        `the supervisor did not answer (${error.message}): \`troupe status\` shows whether the change was made`,
-      );
-    })
-    .finally(() => bus.close());
+  const requests = new AdminRequests(bus, ports.random);
+  try {
+    return await requests.ask<MembershipResult>(adminSupervisorSubject, 'change', change, CHANGE_MS_MAX);
+  } catch (error) {
+    if (error instanceof StatusError) throw error;
+    const cause = (error as Error).message;
+    throw new Error(`the supervisor did not answer (${cause}): \`troupe status\` shows whether the change was made`);
+  } finally {
+    await bus.close();
+  }
 }

@@ -72,6 +72,7 @@ function describeKeptImages(layout: Layout | undefined): string {
 
 function describeKeptVolumes(clusterId: string, layout: Layout | undefined): string {
   if (!layout) return `Persistent volumes and logs are kept in the Docker volume ${nodeContainerName(clusterId)}.`;
-  const data = layout.servers === 'engine' ? "Persistent volumes, logs and Redis's data" : 'Persistent volumes and logs';
+  const data =
+    layout.servers === 'engine' ? "Persistent volumes, logs and Redis's data" : 'Persistent volumes and logs';
   return `${data} are kept in the Docker volumes whose names contain ${clusterId}.`;
 }

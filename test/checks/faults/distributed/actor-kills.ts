@@ -133,7 +133,8 @@ function writePlan(user: User): string {
 async function watchStarts({ docker }: UserMachine): Promise<{ repeated(): string[] }> {
   const events = await docker.getEvents({ filters: { type: ['container'], event: ['start'] } });
   const started: string[] = [];
-  createInterface(events).on('line', (line) => {
+  const lines = createInterface(events).on('error', () => {}); // The engine stops at the end.
+  lines.on('line', (line) => {
     const labels: Record<string, string> = JSON.parse(line).Actor.Attributes;
     const pod = labels['io.kubernetes.pod.name'];
     if (pod)

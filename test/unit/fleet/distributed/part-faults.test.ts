@@ -4,6 +4,7 @@ import type { PartSpec } from '../../../../fleet/distributed/part-specs.js';
 import { Parts } from '../../../../fleet/distributed/parts.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PartFault, PartKind } from '../../../../schemas/messages/supervisor.js';
+import type { PartEvents } from '../../../../server/distributed/part-events.js';
 import { fc } from '../../../harness/fast-check.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
@@ -58,7 +59,7 @@ class Supervised {
     return this.parts.reports.find((part) => part.name === name)!.state;
   }
 
-  #start(name: string, { onLine, onReady }: { onLine(line: string): void; onReady(): void }) {
+  #start(name: string, { onLine, onReady }: PartEvents) {
     const exited = Promise.withResolvers<string>();
     let isAlive = true;
     const exit = () => {
