@@ -3,12 +3,10 @@ import { AskTimeoutError, NoResponderError } from '../../bus/bus.js';
 import { nodeAskSubject } from '../../bus/subjects.js';
 import type { ActorContext, RemoteActor, RemoteStatus } from '../../runtime/actor/actor.js';
 import { BadRequestError, ServiceUnavailableError, StatusError, TimeoutError } from '../../schemas/errors.js';
-import { AGENT_ERROR_LENGTH_MAX, type AgentRestarts } from '../../schemas/messages/agent-actor.js';
+import { AGENT_ERROR_LENGTH_MAX, AGENT_KILL_MS, type AgentRestarts } from '../../schemas/messages/agent-actor.js';
 import { validateAgentRestarts } from '../../schemas/messages/node-link-check.js';
 import type { NodeAskProtocol } from '../../schemas/messages/node-link.js';
 
-/** Less than the 2 s for which a gateway waits for the hosts. */
-const KILL_MS = 1_500;
 /** One lost heartbeat, and the wait for its reply, do not make an agent unreachable. */
 const SILENT_INTERVALS = 3;
 
@@ -46,7 +44,14 @@ export class LinkedAgent implements RemoteActor {
   async kill(onRestarted: () => void): Promise<void> {
     const { bus, name } = this.self;
     const method: keyof NodeAskProtocol = 'killActor';
-    const ask = { id: '', address: `node/${name}`, method, message: {}, budgetMs: KILL_MS, from: 'system' as const };
+    const ask = {
+      id: '',
+      address: `node/${name}`,
+      method,
+      message: {},
+      budgetMs: AGENT_KILL_MS,
+      from: 'system' as const,
+    };
     const reply = await bus.ask(nodeAskSubject(name), ask).catch((error: Error) => {
       throw this.#toRefusal(error);
     });

@@ -12,6 +12,7 @@ import { NoResponderError } from '../../bus/bus.js';
 import { ONLY_ACTORS_REFUSAL } from '../../schemas/chaos/faults-api.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { AgentRelay, ChaosResult, GatewayRelay } from '../../schemas/messages/chaos.js';
+import { AGENT_KILL_MS, isAgentAddress } from '../../schemas/messages/agent-actor.js';
 import type { SupervisorProtocol } from '../../schemas/messages/supervisor.js';
 import type { AdminRequests } from './admin-requests.js';
 import type { HostQueries } from './host-queries.js';
@@ -33,6 +34,8 @@ export interface FaultChannel {
 /** How long to collect replies to a broadcast, since the number of processes is unknown. */
 const listenMs = 1_000;
 const timeoutMs = 3_000;
+/** A host relays the kill of a node agent. */
+const killTimeoutMs = AGENT_KILL_MS + timeoutMs;
 /** The supervisor replies when it has stopped, started or reconnected a node's container. */
 const supervisorTimeoutMs = 25_000;
 const processesMax = 10_000;
@@ -42,7 +45,12 @@ export const operatorChannel = (requests: AdminRequests, cluster: string): Fault
   refusal: `no process of cluster ${cluster} accepts fault injection: create the cluster and start its processes with --allow-chaos`,
   broadcast: (method, message) => requests.gather(chaosSubject, method, message, processesMax, listenMs),
   send: (role, name, method, message) =>
-    requests.ask(chaosProcessSubject(`${role}_${name}`), method, message, timeoutMs),
+    requests.ask(
+      chaosProcessSubject(`${role}_${name}`),
+      method,
+      message,
+      method === 'killActor' ? killTimeoutMs : timeoutMs,
+    ),
   sendToAgent: (relay) => requests.ask(chaosAgentsSubject, 'relay', relay, timeoutMs),
 });
 
@@ -74,7 +82,12 @@ export function gatewayChannel(requests: AdminRequests, hosts: HostQueries): Fau
       if (state === 'absent') throw new StatusError(404, 'NotFound', `cannot kill ${address}: there is no such object`);
       if (kind === 'interleaving' && !isLiving)
         throw new StatusError(409, 'Conflict', `cannot kill ${address}: it is not running`);
-      return hosts.gather<ChaosResult>('killActor', { address });
+      return hosts.gather<ChaosResult>(
+        'killActor',
+        { address },
+        undefined,
+        isAgentAddress(address) ? killTimeoutMs : undefined,
+      );
     },
   };
 }

@@ -72,8 +72,8 @@ export class HostQueries {
   }
 
   /** Broadcasts a request once. `expect` defaults to the number of hosts at the last query. */
-  gather<T>(method: string, message: unknown, expect = this.#expected): Promise<T[]> {
-    return this.requests.gather<T>(this.subject, method, message, expect);
+  gather<T>(method: string, message: unknown, expect = this.#expected, budgetMs = defaultBudgetMs): Promise<T[]> {
+    return this.requests.gather<T>(this.subject, method, message, expect, budgetMs);
   }
 
   /** Sends a read-only request to all hosts. Their answers name the other hosts, which tells how many to expect. */

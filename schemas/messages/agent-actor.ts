@@ -13,3 +13,6 @@ export interface AgentRestarts {
   /** The cause of the last restart. */
   readonly lastError?: string | undefined;
 }
+
+/** How long a node link waits for its agent to confirm a kill. The agent may be busy, or behind a slow link. */
+export const AGENT_KILL_MS = 8_000;
