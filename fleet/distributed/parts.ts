@@ -131,7 +131,7 @@ export class Parts {
     const start = ++part.starts;
     let isOver = false;
     const setState = (state: State): void => {
-      if (isOver || part.starts !== start || part.isHeld) return;
+      if (isOver || part.starts !== start || part.isHeld || part.state === state) return;
       part.state = state;
       this.deps.onChange();
     };

@@ -10,7 +10,7 @@ import { resolveMachineOptions, type MachineChoice } from '../node/resolve-machi
 import { knownClusterId } from '../node/cluster-id.js';
 import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js';
 import { isRuntimeChanged, persistMachine } from '../node/persisted-machine.js';
-import { type Machine, type MachineDependencies, nodeNamesOf, startMachine } from '../node/machine.js';
+import { type MachineDependencies, nodeNamesOf, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
 import { ChaosServer } from '../process/chaos-server.js';
 import { ensureAgentId } from './agent-id.js';
@@ -44,10 +44,7 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
 }
 
 /** What an agent in a node's container gets from its surroundings. */
-export interface NodeSurroundings {
-  readonly dependencies: Pick<MachineDependencies, 'logger' | 'ingressProxy' | 'inContainer'>;
-  onStarted(machine: Machine): void;
-}
+export type NodeSurroundings = Pick<MachineDependencies, 'logger' | 'ingressProxy' | 'inContainer' | 'onRunning'>;
 
 /** Resolves once the node is registered. */
 export function runNode(options: NodeOptions, surroundings?: NodeSurroundings): Promise<void> {
@@ -97,7 +94,7 @@ export function runNode(options: NodeOptions, surroundings?: NodeSurroundings): 
     const { containment, earlierRestarts } = startAgentWatchdog(options, context);
     const machine = await startMachine(machineOptions, {
       ...context,
-      ...surroundings?.dependencies,
+      ...surroundings,
       containment,
       bus: lazyBus,
       name,
@@ -121,7 +118,6 @@ export function runNode(options: NodeOptions, surroundings?: NodeSurroundings): 
       },
     });
     context.cleanups.push(() => machine.stop());
-    surroundings?.onStarted(machine);
     (await connecting)?.openAgent(machine.nodeNames);
     await machine.registered;
     if (link) void warnIfServiceRangeChanged(link, serviceRange, context);

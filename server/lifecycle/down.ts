@@ -16,7 +16,7 @@ import {
 } from '../node/data-directory.js';
 import { readContainerRecord } from '../node/container/container-record.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
-import { readLayout } from '../distributed/layout.js';
+import { distributedPath, readLayout } from '../distributed/layout.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { removeGitIgnore } from '../node/git-ignore.js';
 import { NodeCleanup } from './node-cleanup.js';
@@ -58,6 +58,7 @@ export async function takeDown(
   if (purge && isWithin(process.cwd(), dataDirectory))
     throw new Error(`cannot delete ${shown} while it contains the working directory; nothing was changed`);
   const running = runningCluster(dataDirectory);
+  if (!running && readLayout(dataDirectory)) await assertNotStarting(dataDirectory);
   const claims = purge ? claimsWithVolumes(dataDirectory) : [];
   if (claims.length > 0)
     progress.print(`The data directory holds the volumes of these PersistentVolumeClaims: ${claims.join(', ')}.`);
@@ -93,6 +94,19 @@ export async function takeDown(
     return purge ? await deleteState(dataDirectory, cleanup.asRoot) : describeKeptData(dataDirectory);
   } finally {
     cleanup.close();
+  }
+}
+
+/** The supervisor of a distributed cluster writes its run file only when that is ready. */
+async function assertNotStarting(dataDirectory: string): Promise<void> {
+  const { DirectoryInUseError, lockDirectory } = await import('../../runtime/snapshots/directory-lock.js');
+  try {
+    (await lockDirectory(distributedPath(dataDirectory))).release();
+  } catch (error) {
+    if (error instanceof DirectoryInUseError)
+      throw new Error(
+        `the cluster in ${displayPath(dataDirectory)} is starting: wait for that, or interrupt it; nothing was changed`,
+      );
   }
 }
 

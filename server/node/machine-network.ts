@@ -51,6 +51,7 @@ interface NetworkDependencies {
   readonly serviceRange: string;
   readonly services6?: string | undefined;
   readonly addressOwners?: NodeNetworkOptions['addressOwners'];
+  readonly stopSandboxesIn?: (range: string) => Promise<void>;
   readonly metrics?: NodeNetworkOptions['metrics'];
   readonly dataDirectory: string;
   readonly clusterId: string;
@@ -187,13 +188,14 @@ const asSingleNodeNetwork = (network: NodeNetwork): MachineNetwork => ({
 
 async function openMultiNodeNetwork(
   options: NodeNetworkOptions,
-  { dataDirectory, progress }: NetworkDependencies,
+  { dataDirectory, progress, stopSandboxesIn }: NetworkDependencies,
 ): Promise<MachineNetwork> {
   const { ClusterNetwork } = await import('../../node-agent/network/machines/cluster-network.js');
   return ClusterNetwork.open({
     ...options,
     machine: machineAddress(),
     machine6: machineAddress6(),
+    stopSandboxesIn,
     onRanges: (ranges) =>
       persist(dataDirectory, { network: 'on', ...ranges, driver: options.driver.current, services: options.services }),
     print: (line) => progress.print(line),

@@ -121,6 +121,8 @@ export interface MachineDependencies extends Contained {
   readonly tunnelsApi?: boolean;
   /** Called when the machine has another address. A single node follows it; any other reports a problem. */
   readonly onAddressChange?: () => Promise<void> | void;
+  /** Called when the agents run, which is long before their registration if the node is offline. */
+  readonly onRunning?: (machine: Machine) => void;
   /** Set in the node's container. */
   readonly inContainer?: {
     /** Docker's network mode for hostNetwork pods. */
@@ -182,6 +184,7 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
           seccompDefault: options.seccompDefault,
         })
       : await startSimulated(options, nodeNames, deps, agents);
+  deps.onRunning?.(machine);
   const error = await Promise.race([machine.registered, rejection.promise]);
   if (error) progress.print(`Waiting: failed to register the node: ${describeRegistrationError(error)}`);
   return machine;

@@ -72,6 +72,8 @@ export async function startRealMachine(
   const damage = new DamageReports(deps.logger);
   const firewall = await openFirewall(deps);
   const loading = loadAgent(machine);
+  const stopSandboxesIn = async (range: string): Promise<void> =>
+    (await import('../../node-agent/network/machines/stop-sandboxes.js')).stopSandboxesIn(runtime, range);
   const [{ DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, nodeRuntime, network, caches] =
     await Promise.all([
       loading,
@@ -79,7 +81,7 @@ export async function startRealMachine(
       external
         ? openExternalNetwork({ ...deps, firewall }, external)
         : openNetwork(
-            { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods) },
+            { ...deps, firewall, engineLocation, addressOwners: () => addressOwnersOf(agent.pods), stopSandboxesIn },
             serviceDriver,
           ),
       openCaches(deps, damage.report),

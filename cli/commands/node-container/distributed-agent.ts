@@ -1,6 +1,7 @@
 /** `troupe node-agent` in a node's container of a distributed cluster. The supervisor is on its input and output. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import path from 'node:path';
 import { Command } from 'commander';
 import type { Link } from '../../../bus/link/link.js';
@@ -21,7 +22,7 @@ import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import type { Machine } from '../../../server/node/machine.js';
 import { machineAddress } from '../../../server/process/machine-address.js';
 import type { EngineMachine } from './engine-machine.js';
-import { IsolationRules } from './isolation-rules.js';
+import { IsolationRules, UPLINK } from './isolation-rules.js';
 import { findOfferedPorts } from './offered-ports.js';
 import { relayingLogger } from './relaying-logger.js';
 
@@ -68,6 +69,7 @@ export class DistributedAgent {
   async #poll(isolation: Isolation): Promise<DistributedNodePollReply> {
     this.onPoll();
     await this.opening;
+    if (!networkInterfaces()[UPLINK]) throw new Error("its container has lost its connection to the engine's bridge");
     await this.#rules.apply(isolation);
     if (!this.#findPorts) return { pid: process.pid };
     this.#addresses = await this.#findPorts();
@@ -83,19 +85,17 @@ export class DistributedAgent {
     const own = [`--data=${dataDirectory}`, `--bus=nats://${LOOPBACK}:${busPort}`, `--bus-nkey-file=${KEY_FILE}`];
     const command = defineNode(new Command()).parse([...flags, ...own], { from: 'user' });
     await runNode(command.opts<NodeOptions>(), {
-      dependencies: {
-        logger: relayingLogger(link),
-        ingressProxy: { host: '0.0.0.0' },
-        inContainer: {
-          hostNetwork,
-          asRoot,
-          hostRoot,
-          logins: (reference) => link.call('logins', reference),
-          userLink: { link, streams: this.#streams },
-          annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },
-        },
+      logger: relayingLogger(link),
+      ingressProxy: { host: '0.0.0.0' },
+      inContainer: {
+        hostNetwork,
+        asRoot,
+        hostRoot,
+        logins: (reference) => link.call('logins', reference),
+        userLink: { link, streams: this.#streams },
+        annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },
       },
-      onStarted: (machine) => this.#offerPortsOf(machine, busPort),
+      onRunning: (machine) => this.#offerPortsOf(machine, busPort),
     });
     await awaitDataPathReport(dataDirectory);
   }

@@ -3,7 +3,7 @@ import { runExecutable } from '../../../node-agent/network/executables.js';
 import type { Isolation } from '../../../server/node/container/messages.js';
 
 const TABLE = 'inet troupe-cut-off';
-const UPLINK = 'eth0';
+export const UPLINK = 'eth0';
 
 /** Returns a script that replaces the rules atomically. It matches neighbors, because pods' addresses cross the link too. */
 export function isolationScript(isolation: Isolation): string {

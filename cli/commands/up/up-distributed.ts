@@ -49,7 +49,9 @@ export async function upDistributed(settings: StartSettings, dataDirectory: stri
   const plan = await planCluster(requestOf(settings, machine, dataDirectory), ports.random, progress);
   const cluster = new DistributedCluster(plan, ports);
   await cluster.claim();
-  persistMachine(dataDirectory, machine, readPersistedSettings(dataDirectory)); // `troupe down` finds the engine by it.
+  // `troupe down` finds the engine by this. A failed start changes no setting, but an interrupted first one keeps its own.
+  if (isNew) saveSettings(settings, plan, machine);
+  else persistMachine(dataDirectory, machine, readPersistedSettings(dataDirectory));
   const clientStops: (() => void)[] = [];
   stopOnSignals(cluster, clientStops, plan, progress);
   progress.print(`Starting NATS, Redis, ${describeCounts(plan)} …`);
@@ -111,18 +113,27 @@ function readPersistedSettings(dataDirectory: string, given: Partial<UpOptions> 
   };
 }
 
+function saveSettings(
+  settings: StartSettings,
+  { dataDirectory, apiHost, ports }: ClusterPlan,
+  machine: MachineOptions,
+): void {
+  const kept = readPersistedSettings(dataDirectory, settings.options);
+  persistMachine(dataDirectory, machine, { ...kept, apiHost, apiPort: ports.api, dashboardPort: ports.dashboard });
+  settings.save();
+}
+
 /** Returns the dashboard's URL. */
 function recordStart(
   settings: StartSettings,
   { url }: DistributedCluster,
-  { dataDirectory, apiHost, ports }: ClusterPlan,
+  plan: ClusterPlan,
   machine: MachineOptions,
 ): string | undefined {
-  const kept = readPersistedSettings(dataDirectory, settings.options);
+  const { dataDirectory, ports } = plan;
   const dashboardUrl = ports.dashboard === undefined ? undefined : loopbackUrl(ports.dashboard);
   hideFromGit(dataDirectory);
-  persistMachine(dataDirectory, machine, { ...kept, apiHost, apiPort: ports.api, dashboardPort: ports.dashboard });
-  settings.save();
+  saveSettings(settings, plan, machine);
   const flags = effectiveFlags(settings.flags, machine, url);
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));

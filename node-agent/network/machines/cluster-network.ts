@@ -58,6 +58,8 @@ export interface ClusterNetworkOptions extends NodeNetworkOptions {
   readonly onRanges: (ranges: OwnRanges) => void;
   /** Prints one line for the operator. */
   readonly print: (line: string) => void;
+  /** Stops the sandboxes that have an address in this range, which the node has lost, so that they get new ones. */
+  readonly stopSandboxesIn?: ((range: string) => Promise<void>) | undefined;
 }
 
 interface Followed {
@@ -71,6 +73,8 @@ export class ClusterNetwork {
   #network: NodeNetwork | undefined;
   /** The ranges most recently assigned to this machine. */
   #own: OwnRanges | undefined;
+  /** The IPv4 range before those, while pods may still have its addresses. */
+  #lostRange: string | undefined;
   /** Whether those ranges are applied and Services are being synchronized. */
   #isApplied = false;
   #paths: PodPaths | undefined;
@@ -190,8 +194,7 @@ export class ClusterNetwork {
   }
 
   /**
-   * Applies the ranges. A node that was deleted and registered again may get different ones; its old pods are gone by
-   * then.
+   * Applies the ranges. A node that was deleted and registered again may get different ones, and may still have pods.
    */
   async #open(own: OwnRanges): Promise<void> {
     const { options, mtuBytes, wireguard } = this;
@@ -202,6 +205,7 @@ export class ClusterNetwork {
     // Remove the old ranges, which may belong to another node by now.
     const left = this.#own ? rangesOfPods(clusterId, this.#own).filter((range) => !ranges.includes(range)) : [];
     for (const range of left) await removeRange(clusterId, range);
+    if (this.#own && this.#own.pods !== own.pods) this.#lostRange = this.#own.pods;
     this.#own = own;
     this.#network = await NodeNetwork.open({ ...options, ...own, mtuBytes, isMultiNode: true });
     this.#paths =
@@ -209,6 +213,9 @@ export class ClusterNetwork {
         ? undefined
         : await PodPaths.open({ ...options, ...own, machine, mtuBytes, wireguard, mark: markOf(clusterId) });
     this.links.use(this.#network.links);
+    // Before the new ranges are saved, so that a restarted agent repeats it.
+    if (this.#lostRange !== undefined) await options.stopSandboxesIn?.(this.#lostRange);
+    this.#lostRange = undefined;
     options.onRanges(own);
   }
 

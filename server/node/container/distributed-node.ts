@@ -94,6 +94,7 @@ export class DistributedNode {
   async #run(start: AgentStart, events: PartEvents, signal: AbortSignal): Promise<string> {
     const { containers } = this;
     const progress = { print: events.onLine };
+    if (!(await containers.findAddress())) await containers.remove(false);
     await containers.ensure(progress);
     this.address = await containers.findAddress();
     const { connection, ended } = await startNodeProcess(containers, 'distributed-agent', progress);
@@ -114,7 +115,7 @@ export class DistributedNode {
     if (signal.aborted) return;
     this.#session = { link, streams, pid };
     const message: DistributedNodeStart = { ...start, clientHost: hostname().toLowerCase() };
-    await Promise.all([link.call('start', message).then(events.onReady), this.#pollUntilClosed(link)]);
+    await Promise.all([link.call('start', message).then(events.onReady), this.#pollUntilClosed(link, events)]);
   }
 
   #handleCalls(link: Link): LinkStreams {
@@ -129,10 +130,11 @@ export class DistributedNode {
     return streams;
   }
 
-  async #pollUntilClosed(link: Link): Promise<never> {
+  async #pollUntilClosed(link: Link, { onReady }: PartEvents): Promise<never> {
     const { clock, dataDirectory, archivedLogs } = this.deps;
     for (let cursors = await link.call<LogCursors>('mirror', []); ; await sleep(clock, POLL_MS)) {
-      await this.#poll(link);
+      const { ports } = await this.#poll(link);
+      if (ports && this.deps.isolation()) onReady(); // It cannot register while it is cut off.
       const pieces = readLogPieces(dataDirectory, cursors, archivedLogs());
       if (pieces.length > 0) cursors = await link.call<LogCursors>('mirror', pieces);
     }

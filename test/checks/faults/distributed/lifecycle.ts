@@ -1,6 +1,6 @@
 /** A user of Docker Desktop, who has neither NATS nor Redis, grows, breaks, restarts and removes a distributed cluster. */
 import assert from 'node:assert/strict';
-import type { Pod } from '../../../../schemas/meta/object.js';
+import type { Node, Pod } from '../../../../schemas/meta/object.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
 import { eventually, until } from '../../../harness/deadlines.js';
 import { tracesOn } from '../../../harness/platforms/engine-traces.js';
@@ -42,6 +42,9 @@ export const platform: Platform = {
     await progress.step('Cutting off a node', () => cutOffNode(user));
     await progress.step('Powering off a node with a volume', () => powerOffNode(machine));
     await progress.step('Removing that node', () => removeNode(machine));
+    await progress.step('A deleted Node returns with another pod CIDR', () => deleteNodeObject(user));
+    await progress.step('A node loses its network container', () => loseNetwork(machine));
+    await progress.step('A site reboots while it is cut off', () => rebootOffline(user));
     await progress.step('A restart and SIGKILL keep the pods', () => keepPods(machine));
     await progress.step('troupe down keeps the data', async () => {
       await user.troupe('down');
@@ -159,6 +162,53 @@ async function removeNode({ user, docker }: UserMachine): Promise<void> {
   assert.doesNotMatch(await user.troupe('k', 'get', 'nodes'), /node-3/);
   assert.deepEqual(await readItems(user, 'pvc,pv'), []);
   await untilAllAnswer(user, 3);
+}
+
+/** Another Node takes its range while it is cut off. */
+async function deleteNodeObject(user: User): Promise<void> {
+  const readRange = async (): Promise<string | undefined> =>
+    (await readItems<Node>(user, 'nodes')).find(({ metadata }) => metadata.name === 'node-2')?.spec?.podCIDR;
+  const podCIDR = await readRange();
+  await user.troupe('chaos', 'cut-off', 'node/node-2', '--for', '5m');
+  await user.troupe('k', 'delete', 'node', 'node-2');
+  await apply(user, {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'other' },
+    spec: { podCIDR, unschedulable: true },
+  });
+  await user.troupe('chaos', 'calm');
+  await until(readRange, (range) => range !== undefined && range !== podCIDR, WAIT_MS);
+  await user.troupe('k', 'delete', 'node', 'other');
+  await untilAllAnswer(user, 3);
+}
+
+async function loseNetwork({ user, docker }: UserMachine): Promise<void> {
+  const [holder] = await docker.listContainers({ filters: { name: ['-2-network$'] } });
+  await docker.getContainer(holder!.Id).remove({ force: true });
+  await until(
+    () => docker.listContainers({ filters: { name: ['-2-network$'] } }),
+    ({ length }) => length === 1,
+    WAIT_MS,
+  );
+  await untilAllAnswer(user, 3);
+}
+
+async function rebootOffline(user: User): Promise<void> {
+  const readTill = (): Promise<string> => user.request('http://127.0.0.1:8081/');
+  const command = ['sh', '-c', 'trap exit TERM; echo open > /tmp/index.html; httpd -f -p 8080 -h /tmp & wait'];
+  const container = { name: 'till', image: TEST_IMAGE, command, ports: [{ containerPort: 8080, hostPort: 8081 }] };
+  const spec = { nodeSelector: { 'troupe.dev/site': 'shop' }, containers: [container] };
+  await user.troupe('cluster', 'add', 'node', '--site', 'shop');
+  await apply(user, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'till' }, spec });
+  await until(readTill, (page) => page === 'open\n', WAIT_MS);
+  await user.troupe('chaos', 'cut-off', 'site/shop', '--for', '10m');
+  await user.troupe('chaos', 'power-off', 'node/node-4', '--for', '5s');
+  assert.notEqual(await readTill(), 'open\n');
+  await until(readTill, (page) => page === 'open\n', WAIT_MS);
+  assert.match(await user.troupe('status'), /^node-4 +running +1 +shop +cut-off site/m);
+  await user.troupe('chaos', 'calm');
+  await user.troupe('cluster', 'remove', 'node', 'node-4', '--yes');
 }
 
 async function keepPods(machine: UserMachine): Promise<void> {
