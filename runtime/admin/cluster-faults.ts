@@ -46,7 +46,7 @@ export class ClusterFaults {
     if (fault.kind === 'outage') return this.#supervised.beginOutage(fault, random);
     const { what, select } = fault;
     if (fault.kind === 'pause') return this.#signal(fault.what, select, random, 'pause', { forMs: fault.forMs });
-    if (what === 'actor') return this.#killActor(select!, random);
+    if (what === 'actor') return this.#killSomeActor(select!, random);
     if (what === 'shard') return this.#killShard(await this.processes(), select!, random);
     return (
       (await this.#supervised.kill(fault, random)) ?? this.#signal(what as PauseTarget, select, random, 'kill', {})
@@ -142,6 +142,17 @@ export class ClusterFaults {
     const node = [...agents].find(([, { name }]) => name === chosen)?.[0] ?? chosen;
     const done = await this.#relay<ChaosResult>(node, method, message);
     return { target: 'agent', name: chosen, messages: [done.what] };
+  }
+
+  /** A listed actor may have begun to restart since. Another one that matches a pattern serves as well. */
+  async #killSomeActor(select: string, random: Chooser, triesLeft = 2): Promise<FaultResult> {
+    try {
+      return await this.#killActor(select, random);
+    } catch (error) {
+      const isRestarting = error instanceof StatusError && error.code === 409;
+      if (!isRestarting || !isGlob(select) || triesLeft === 0) throw error;
+      return this.#killSomeActor(select, random, triesLeft - 1);
+    }
   }
 
   async #killActor(select: string, random: Chooser): Promise<FaultResult> {

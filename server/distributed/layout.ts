@@ -23,6 +23,8 @@ export interface Layout {
   readonly nodesCreated: number;
   /** The value of `--edge-ports`. */
   readonly edgePorts: string;
+  /** The data directory that owns the volumes in the engine. `writeLayout` sets it. */
+  readonly directory?: string;
 }
 
 /** Each part has a subdirectory with its credentials and its log. */
@@ -45,7 +47,8 @@ export function readLayout(dataDirectory: string): Layout | undefined {
 
 export function writeLayout(dataDirectory: string, layout: Layout): void {
   ensureDirectory(distributedPath(dataDirectory), 0o700);
-  writeFileAtomicSync(distributedPath(dataDirectory, 'layout.json'), `${JSON.stringify(layout)}\n`, 0o644);
+  const owned: Layout = { ...layout, directory: path.resolve(dataDirectory) };
+  writeFileAtomicSync(distributedPath(dataDirectory, 'layout.json'), `${JSON.stringify(owned)}\n`, 0o644);
 }
 
 export const stayingNodes = ({ nodes }: Layout): readonly LayoutNode[] => nodes.filter(({ isLeaving }) => !isLeaving);

@@ -5,10 +5,11 @@ import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type Layout, type LayoutNode, nodeIdOf, readLayout } from '../distributed/layout.js';
 import { knownClusterId } from '../node/cluster-id.js';
-import { nodeContainerName } from '../node/container/container-record.js';
+import { nodeContainerName, readContainerRecord } from '../node/container/container-record.js';
 import { NODE_IMAGE, SERVERS_IMAGE } from '../node/container/node-image.js';
 import { removeContainerNode } from '../node/container/remove-container-node.js';
 import { removeServerContainers } from '../node/container/server-container.js';
+import { findOriginal } from '../node/original-directory.js';
 import { findEngineProblem } from '../node/runtimes/docker-engine.js';
 import { displayPath } from '../process/command-line.js';
 import type { Progress } from '../process/progress.js';
@@ -36,19 +37,25 @@ export class ContainerNodeCleanup {
       return progress.print(
         `Left the containers running: they belong to ${displayPath(twin)}, of which this directory is a copy.`,
       );
+    const layout = readLayout(dataDirectory);
+    const original = findOriginal(dataDirectory, (layout ?? readContainerRecord(dataDirectory))?.directory);
+    if (original !== undefined)
+      progress.print(`Left the volumes: they belong to ${displayPath(original)}, of which this directory is a copy.`);
+    // A copy of a distributed cluster cannot start, so the containers are not its own either.
+    if (original !== undefined && layout) return;
+    const deletesVolumes = purges && original === undefined;
     const reason = await findEngineProblem(docker);
     if (reason !== undefined && mustAnswer)
       throw new Error(
         `${reason}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
       );
     if (reason !== undefined) return progress.print(`Skipped removing containers: ${reason}.`);
-    const layout = readLayout(dataDirectory);
     if (layout) await this.#removeDistributed(clusterId, layout, purges);
     else
       await progress.step("Removing the node's container", () =>
-        removeContainerNode(docker, clusterId, purges, progress),
+        removeContainerNode(docker, clusterId, deletesVolumes, progress),
       );
-    progress.print(purges ? describeKeptImages(layout) : describeKeptVolumes(clusterId, layout));
+    progress.print(deletesVolumes ? describeKeptImages(layout) : describeKeptVolumes(clusterId, layout));
   }
 
   async #removeDistributed(clusterId: string, { nodes }: Layout, purges: boolean): Promise<void> {

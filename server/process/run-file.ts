@@ -8,6 +8,7 @@ import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { runProgramSync } from '../../runtime/programs/run-program.js';
 import { tryReadJson } from '../../runtime/process/try-read.js';
+import { isOtherDirectory } from './other-directory.js';
 
 export interface RunFile {
   readonly pid: number;
@@ -21,6 +22,8 @@ export interface RunFile {
   readonly flags?: Readonly<Record<string, string>>;
   /** A hash of the running build. Absent if an older version started the cluster. */
   readonly build?: string;
+  /** Where the process wrote this file. Absent if an older version started the cluster. */
+  readonly directory?: string;
 }
 
 const nameOf = (dataDirectory: string) => path.join(dataDirectory, 'run.json');
@@ -31,9 +34,12 @@ const ownBuild = (): string => hash('sha1', readFileSync(process.argv[1]!));
 /** False if the process was started before an upgrade. */
 export const isOwnBuild = ({ build }: RunFile): boolean => build === ownBuild();
 
-export function writeRunFile(dataDirectory: string, run: Omit<RunFile, 'pid' | 'startTicks' | 'build'>): void {
+export function writeRunFile(
+  dataDirectory: string,
+  run: Omit<RunFile, 'pid' | 'startTicks' | 'build' | 'directory'>,
+): void {
   const own = { pid: process.pid, startTicks: startTicksOf(process.pid) ?? '', build: ownBuild() };
-  const whole: RunFile = { ...own, ...run };
+  const whole: RunFile = { ...own, ...run, directory: path.resolve(dataDirectory) };
   writeFileAtomicSync(nameOf(dataDirectory), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
 }
 
@@ -44,11 +50,17 @@ export function removeRunFile(dataDirectory: string): void {
 /** Returns the run file of a data directory if its process is still alive. */
 export function runningCluster(dataDirectory: string): RunFile | undefined {
   const run = tryReadJson<RunFile>(nameOf(dataDirectory));
-  if (run === undefined) return undefined;
+  if (run === undefined || isCopied(run, dataDirectory)) return undefined;
   const started = startTicksOf(run.pid);
   // Older versions recorded no start time on macOS.
   const isSame = started === run.startTicks || (run.startTicks === '' && process.platform !== 'linux');
   return started !== undefined && isSame ? run : undefined;
+}
+
+/** The process of a copied file runs the original directory. */
+function isCopied({ directory, pid }: RunFile, dataDirectory: string): boolean {
+  if (directory === undefined || !isOtherDirectory(directory, dataDirectory)) return false;
+  return tryReadJson<RunFile>(nameOf(directory))?.pid === pid;
 }
 
 /** Reads field 22 of /proc/PID/stat. Without /proc, returns the start time that ps(1) reports. */

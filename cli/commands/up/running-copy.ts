@@ -1,4 +1,6 @@
-/** Refuses to start a copy of a running cluster's data directory. */
+/** Refuses to start a copy of a data directory that would share an engine's containers or volumes with the original. */
+import { readLayout } from '../../../server/distributed/layout.js';
+import { findOriginal } from '../../../server/node/original-directory.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 import { displayPath } from '../../../server/process/command-line.js';
 
@@ -8,5 +10,14 @@ export function assertNotRunningCopy(dataDirectory: string): void {
   if (twin === undefined) return;
   throw new Error(
     `${displayPath(dataDirectory)} is a copy of ${displayPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
+  );
+}
+
+/** Its nodes' volumes, and perhaps Redis's, are in the engine and were not copied. */
+export function assertNotDistributedCopy(dataDirectory: string): void {
+  const original = findOriginal(dataDirectory, readLayout(dataDirectory)?.directory);
+  if (original === undefined) return;
+  throw new Error(
+    `${displayPath(dataDirectory)} is a copy of the distributed cluster in ${displayPath(original)}, and both would use the same volumes. Start that one, or delete this copy with \`troupe down --purge\``,
   );
 }

@@ -25,7 +25,7 @@ import { isStopping, onStopSignal } from '../../../server/process/stop-signals.j
 import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
 import { defaultEdgePorts } from './node-location.js';
-import { assertNotRunningCopy } from './running-copy.js';
+import { assertNotDistributedCopy } from './running-copy.js';
 import { startClients } from './start-clients.js';
 import { effectiveFlags } from './start-flags.js';
 import type { StartSettings } from './start-settings.js';
@@ -42,9 +42,9 @@ class Silent extends Progress {
 export async function upDistributed(settings: StartSettings, dataDirectory: string, progress: Progress): Promise<void> {
   const { options } = settings;
   routeFlags(settings.flags); // Before a Docker Engine is started or installed.
+  assertNotDistributedCopy(dataDirectory);
   const isNew = readLayout(dataDirectory) === undefined;
   const machine = await resolveMachineOptions({ ...options, nodes: undefined }, dataDirectory, progress);
-  if (machine.runtime !== 'simulated') assertNotRunningCopy(dataDirectory);
   const ports = processPorts(fileLogger(path.join(dataDirectory, 'troupe.log')), progress);
   const plan = await planCluster(requestOf(settings, machine, dataDirectory), ports.random, progress);
   const cluster = new DistributedCluster(plan, ports);

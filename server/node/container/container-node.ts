@@ -3,6 +3,8 @@
  * One `docker exec` connection carries the bus, the pods' API connections and the forwarded ports, so nothing depends on
  * the engine's port publishing or file sharing.
  */
+import { realpathSync } from 'node:fs';
+import { findOriginal } from '../original-directory.js';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
@@ -52,8 +54,10 @@ export async function startContainerNode(
   options: ContainerNodeOptions,
   deps: MachineDependencies,
 ): Promise<Machine> {
-  const isNew = readContainerRecord(deps.dataDirectory) === undefined;
-  writeContainerRecord(deps.dataDirectory, { docker, edgePorts: options.choice.edgePorts });
+  const last = readContainerRecord(deps.dataDirectory);
+  const isNew = last === undefined;
+  const directory = findOriginal(deps.dataDirectory, last?.directory) ?? realpathSync(deps.dataDirectory);
+  writeContainerRecord(deps.dataDirectory, { docker, edgePorts: options.choice.edgePorts, directory });
   const containers = new NodeContainers(docker, deps.clusterId, deps.clock);
   const node = new ContainerNode(containers, options, deps);
   await node.start().catch(async (error: Error) => {

@@ -11,6 +11,8 @@ export interface ContainerRecord {
   readonly docker: DockerAddress;
   /** The value of `--edge-ports`. */
   readonly edgePorts: string;
+  /** The data directory that owns the node's volume. Absent if an older version last started the cluster. */
+  readonly directory?: string;
 }
 
 export const containerRecordFile = 'node-container.json';
