@@ -91,6 +91,7 @@ async function drain(name: string, cluster: Cluster, options: Options): Promise<
     if (!(await confirmLosses(name, claims, client, options))) return false;
     const progress = new Progress();
     await setCordoned([name], true, client);
+    progress.print(`${name} is cordoned. If you interrupt this command, \`kubectl uncordon ${name}\` undoes that.`);
     await progress.step(`Evicting pods from ${name}`, () => evictAllPods([name], client, progress));
     if (claims.length > 0) await progress.step('Deleting its claims', () => deleteClaims(claims, name, client));
     return true;
