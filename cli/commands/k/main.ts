@@ -108,6 +108,7 @@ function addReading(command: AddCommand): void {
       (await import('./rollout.js')).rollout(session, subcommand!, args, options),
   )
     .option('--no-watch', 'With status: print the current state without waiting')
+    .option('--timeout <duration>', 'With status: maximum time to wait; 0s or none waits without end')
     .option(
       '--to-revision <number>',
       'With undo: the revision to roll back to, instead of the previous one',

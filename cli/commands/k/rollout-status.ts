@@ -4,12 +4,17 @@ import { collectionOf } from '../../../client/resource-types.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { hasRollouts, type RolloutStatus, rolloutStatusOf } from '../../../schemas/workloads/rollout-progress.js';
 import type { Session } from '../../../client/session.js';
+import { timeoutMs } from './timeout-option.js';
+
+/** A timer cannot be longer. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 export async function rolloutStatus(
   session: Session,
   args: readonly string[],
-  { watch }: { watch: boolean },
+  { watch, timeout = '0s' }: { watch: boolean; timeout?: string | undefined },
 ): Promise<number> {
+  const limitMs = Math.min(timeoutMs(timeout), TIMEOUT_MS_MAX);
   const [target] = session.types.targets(args);
   const { type, names } = target!;
   if (!hasRollouts(type.kind) || names.length !== 1)
@@ -26,12 +31,14 @@ export async function rolloutStatus(
     if (shown.done) done.abort();
   };
   const listed = { items: [object], resourceVersion: object.metadata.resourceVersion };
+  const timer = limitMs > 0 ? setTimeout(() => done.abort(), limitMs) : undefined;
   await followInCommand(
     client.requests,
     collectionOf(type, session.namespace, query),
     { listener, listed },
     done.signal,
-  );
+  ).finally(() => clearTimeout(timer));
+  if (!shown.done) throw new Error('error: timed out waiting for the condition');
   return 0;
 }
 

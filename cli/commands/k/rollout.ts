@@ -3,6 +3,7 @@ import type { Session } from '../../../client/session.js';
 
 export interface RolloutOptions {
   readonly watch: boolean;
+  readonly timeout?: string;
   readonly toRevision: number;
 }
 
@@ -10,9 +11,11 @@ export async function rollout(
   session: Session,
   command: string,
   args: readonly string[],
-  { watch, toRevision }: RolloutOptions,
+  { watch, timeout, toRevision }: RolloutOptions,
 ): Promise<number> {
-  if (command === 'status') return (await import('./rollout-status.js')).rolloutStatus(session, args, { watch });
+  if (command === 'status')
+    return (await import('./rollout-status.js')).rolloutStatus(session, args, { watch, timeout });
+  if (timeout !== undefined) throw new Error('error: --timeout applies only to rollout status');
   const { history, restart, setPaused, undo } = await import('./rollout-changes.js');
   if (command === 'history') return history(session, args);
   if (command === 'restart') return restart(session, args);

@@ -1,10 +1,10 @@
 /** `wait`: waits until objects have a condition or are deleted. Messages follow kubectl's. */
-import { parseDuration } from '../../../schemas/cel/values/time.js';
 import { type DeleteOptions, resolveArguments } from './delete.js';
 import { shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { type Goal, pollObject } from './poll-object.js';
+import { timeoutMs } from './timeout-option.js';
 
 export interface WaitOptions extends Pick<DeleteOptions, 'selector' | 'all'> {
   readonly for: string;
@@ -48,10 +48,4 @@ function hasCondition({ metadata, status }: ApiObject, type: string, wanted: str
   const condition = conditions.find((candidate) => candidate.type.toLowerCase() === type);
   const generation = condition?.observedGeneration ?? status?.observedGeneration ?? metadata.generation ?? 0;
   return condition?.status.toLowerCase() === wanted && generation >= (metadata.generation ?? 0);
-}
-
-function timeoutMs(text: string): number {
-  const duration = parseDuration(text);
-  if (!duration) throw new Error(`error: --timeout must be a duration such as 30s or 5m, not "${text}"`);
-  return Number(duration.nanos / 1_000_000n);
 }

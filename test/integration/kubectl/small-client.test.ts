@@ -76,6 +76,15 @@ spec:
     await k(`delete ${at}`);
   });
 
+test.serial('rollout status ends at its timeout', async (t) => {
+  const pod = '{nodeSelector: {disk: none}, containers: [{name: main, image: "example.test/app:1"}]}';
+  const spec = `{selector: {matchLabels: {app: late}}, template: {metadata: {labels: {app: late}}, spec: ${pod}}}`;
+  await k('apply -f -', `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: late}\nspec: ${spec}\n`);
+  const late = await k('rollout status deployment/late --timeout=200ms');
+  t.like(late, { stderr: 'error: timed out waiting for the condition\n', code: 1 });
+  await k('delete deployment/late');
+});
+
 test.serial("wait works for a Job's completion and for its deletion", async (t) => {
   const container = '{name: main, image: "example.test/app:1"}';
   const spec = `{template: {spec: {restartPolicy: Never, containers: [${container}]}}}`;
