@@ -33,6 +33,8 @@ export interface DownOptions {
   /** Purge without asking, even if the cluster is running or its container runtime is unreachable. */
   readonly yes: boolean;
   readonly dryRun?: boolean;
+  /** Asks the running cluster for the claims in its nodes' Docker volumes. */
+  readonly readEngineClaims?: (dataDirectory: string) => Promise<readonly string[]>;
 }
 
 const stopDeadlineMs = 30_000;
@@ -46,7 +48,7 @@ export async function down(options: DownOptions): Promise<void> {
 
 /** Like `down`, for use by other commands: returns the summary instead of printing it. */
 export async function takeDown(
-  { data, purge, keepPods, yes, dryRun }: DownOptions,
+  { data, purge, keepPods, yes, dryRun, readEngineClaims }: DownOptions,
   progress: Progress,
 ): Promise<string> {
   const dataDirectory = path.resolve(data);
@@ -67,7 +69,8 @@ export async function takeDown(
       `These entries of ${shown} are deleted, with all that is in them: ${readdirSync(dataDirectory).filter(isClusterFile).join(', ')}.`,
     );
   const container = findNodeEngine(dataDirectory);
-  if (purge && container) progress.print("Each node's Docker volume holds its persistent volumes, if it has any.");
+  if (purge && container)
+    progress.print(describeEngineClaims(running && (await readEngineClaims?.(dataDirectory).catch(() => undefined))));
   if (dryRun)
     return `This would ${purge ? 'delete' : 'stop'} the cluster in ${shown}. Nothing was changed (--dry-run).`;
   const mayHaveClaims = claims.length > 0 || (purge && container !== undefined);
@@ -95,6 +98,13 @@ export async function takeDown(
   } finally {
     cleanup.close();
   }
+}
+
+/** `claims` is undefined if the cluster could not be asked. */
+function describeEngineClaims(claims: readonly string[] | undefined): string {
+  if (!claims) return "Each node's Docker volume holds its persistent volumes, if it has any.";
+  if (claims.length === 0) return "The nodes' Docker volumes hold no PersistentVolumeClaim.";
+  return `The nodes' Docker volumes hold these PersistentVolumeClaims: ${claims.join(', ')}.`;
 }
 
 /** The supervisor of a distributed cluster writes its run file only when that is ready. */

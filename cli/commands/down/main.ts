@@ -20,9 +20,13 @@ export async function runDown(data: string | undefined, options: DownOptions): P
   if (found.fleet !== undefined) return refuseFleet(found.fleet, options.purge);
   if (options.purge) refuseElsewhere({ data }, ['workingDirectory']);
   const isMissing = !existsSync(found.data!);
-  await down({ ...options, data: found.data! });
+  await down({ ...options, data: found.data!, readEngineClaims });
   const running = isMissing && describeRunningClusters();
   if (running) stderr.line(`${running}.`);
+}
+
+async function readEngineClaims(dataDirectory: string): Promise<string[]> {
+  return (await import('./engine-claims.js')).readEngineClaims(dataDirectory);
 }
 
 /** Stopping one machine neither stops a fleet, nor is it safe without a drain. */

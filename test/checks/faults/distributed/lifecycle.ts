@@ -156,6 +156,7 @@ function databaseOn(node: string): object {
 async function removeNode({ user, docker }: UserMachine): Promise<void> {
   const countVolumes = async (): Promise<number> => (await docker.listVolumes()).Volumes.length;
   const volumes = await countVolumes();
+  assert.match(await user.troupe('down', '--purge', '--dry-run'), /Claims: default\/data\./);
   await assert.rejects(user.troupe('cluster', 'remove', 'node', 'node-3'), /default\/data.*nothing was changed/);
   assert.match(await user.troupe('cluster', 'remove', 'node', 'node-3', '--yes'), /node\/node-3 removed/);
   assert.equal(await countVolumes(), volumes - 1);
