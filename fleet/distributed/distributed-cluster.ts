@@ -72,8 +72,8 @@ export class DistributedCluster {
   #assemble(): { readonly membership: Membership; readonly faults: PartFaults } {
     const { plan, ports } = this;
     const clusterId = knownClusterId(plan.dataDirectory)!;
-    const onChange = (): void => this.#saveStatus(parts, faults);
-    const nodes = new NodeSet(plan, clusterId, ports);
+    const onChange = (): void => this.#saveStatus(parts, faults, nodes);
+    const nodes: NodeSet = new NodeSet(plan, clusterId, ports, onChange);
     const starter = new PartStarter(plan, clusterId, nodes);
     const objects = new NodeObjects(plan.dataDirectory);
     const parts = new Parts({ ...ports, starter, onChange });
@@ -102,7 +102,7 @@ export class DistributedCluster {
     return { membership, faults };
   }
 
-  #saveStatus(parts: Parts, { active }: PartFaults): void {
+  #saveStatus(parts: Parts, { active }: PartFaults, { unavailablePorts }: NodeSet): void {
     const { dataDirectory, cluster } = this.plan;
     const { clock, logger } = this.ports;
     const faults = active.map(({ leftMs, ...fault }) => ({
@@ -110,7 +110,14 @@ export class DistributedCluster {
       endsAt: new Date(clock.now() + leftMs).toISOString(),
     }));
     try {
-      writeStatus(dataDirectory, { pid: process.pid, cluster, bus: this.#busUrl, parts: parts.reports, faults });
+      writeStatus(dataDirectory, {
+        pid: process.pid,
+        cluster,
+        bus: this.#busUrl,
+        parts: parts.reports,
+        faults,
+        unavailablePorts,
+      });
     } catch (error) {
       logger.warn({ error: (error as Error).message }, "failed to save the parts' states");
     }

@@ -36,12 +36,18 @@ export class NodeSet {
     private readonly plan: ClusterPlan,
     private readonly clusterId: string,
     private readonly ports: ProcessPorts,
+    private readonly onPortsChange: () => void,
   ) {
     this.#loopback = new LoopbackPorts(
       (port, socket) => this.#forward(port, socket),
       (line) => ports.progress.print(line),
     );
     this.#offering = this.#offerPorts().catch(() => {}); // It ends by the abort.
+  }
+
+  /** The ports that nodes offer, but that do not lead to them on localhost. */
+  get unavailablePorts(): readonly number[] {
+    return this.#loopback.unavailable;
   }
 
   get(name: string): OpenNode {
@@ -117,7 +123,9 @@ export class NodeSet {
     for (;;) {
       await sleep(this.ports.clock, PORTS_POLL_MS, this.#stopping.signal);
       const offered = [...this.#nodes.values()].flatMap(({ container }) => container?.offeredPorts ?? []);
+      const before = this.unavailablePorts.join();
       await this.#loopback.set([...new Set(offered)]);
+      if (this.unavailablePorts.join() !== before) this.onPortsChange();
     }
   }
 

@@ -12,6 +12,8 @@ export interface DistributedStatus {
   readonly bus: string;
   readonly parts: readonly PartReport[];
   readonly faults: readonly (TimedPartFault & { readonly endsAt: string })[];
+  /** The nodes offer these, but they cannot be opened on localhost. */
+  readonly unavailablePorts?: readonly number[] | undefined;
 }
 
 const fileOf = (dataDirectory: string): string => distributedPath(dataDirectory, 'status.json');

@@ -5,6 +5,7 @@ import { commandLine } from '../../../server/process/command-line.js';
 
 export const partFindings = (status: DistributedStatus): Finding[] => [
   stateFinding(status),
+  ...(status.unavailablePorts ?? []).map(portFinding),
   warn(
     'purpose',
     'a cluster with --hosts accepts injected faults, and has no backups',
@@ -19,4 +20,9 @@ function stateFinding({ parts, faults }: DistributedStatus): Finding {
   if (injected.length > 0) return bad(about, [...injected, ...down].join(', '), commandLine('chaos', ['calm']));
   if (down.length > 0) return bad(about, down.join(', '), 'see troupe.log in the data directory');
   return ok(about, `all ${parts.length} are running`);
+}
+
+function portFinding(port: number): Finding {
+  const fix = 'stop the process that uses it, or choose another port';
+  return bad('localhost', `port ${port} does not lead to this cluster: it is in use, or needs root`, fix);
 }

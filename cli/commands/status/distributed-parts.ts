@@ -4,9 +4,9 @@ import type { PartReport } from '../../../schemas/messages/supervisor.js';
 import { durationText } from '../../../server/process/durations.js';
 import { columnsOf } from '../../output/table.js';
 
-export type DistributedParts = Pick<DistributedStatus, 'parts' | 'faults'>;
+export type DistributedParts = Pick<DistributedStatus, 'parts' | 'faults' | 'unavailablePorts'>;
 
-export function describeParts({ parts, faults }: DistributedParts, nowMs: number): string[] {
+export function describeParts({ parts, faults, unavailablePorts = [] }: DistributedParts, nowMs: number): string[] {
   const faultsOf = ({ name, site }: PartReport): string =>
     faults
       .filter((fault) => fault.name === (fault.kind === 'site' ? site : name))
@@ -23,5 +23,8 @@ export function describeParts({ parts, faults }: DistributedParts, nowMs: number
     faultsOf(part) || '-',
   ]);
   const errors = parts.flatMap(({ name, error }) => (error ? `${name} fails to start: ${error}` : []));
-  return [...columnsOf([['PART', 'STATE', 'RESTARTS', 'SITE', 'FAULT'], ...rows]), ...errors];
+  const ports = unavailablePorts.map(
+    (port) => `Port ${port} on localhost does not lead to this cluster: it is in use, or needs root.`,
+  );
+  return [...columnsOf([['PART', 'STATE', 'RESTARTS', 'SITE', 'FAULT'], ...rows]), ...errors, ...ports];
 }

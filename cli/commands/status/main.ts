@@ -174,7 +174,7 @@ async function statusOf({ directory, run, since }: RunningCluster): Promise<Clus
     since: since.toISOString(),
     process: pid,
     pausedPods: await pausedPodsIn(directory),
-    distributed: status && { parts: status.parts, faults: status.faults },
+    distributed: status && { parts: status.parts, faults: status.faults, unavailablePorts: status.unavailablePorts },
   };
 }
 

@@ -21,6 +21,11 @@ export class LoopbackPorts {
     private readonly report: (line: string) => void,
   ) {}
 
+  /** The ports that the last `set` could not open. */
+  get unavailable(): readonly number[] {
+    return [...this.#reported];
+  }
+
   /** Listens on exactly these ports. One that is unavailable is reported once, and tried again at each call. */
   async set(ports: readonly number[]): Promise<void> {
     for (const [port, server] of this.#servers) {

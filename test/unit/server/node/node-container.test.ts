@@ -70,6 +70,7 @@ test('a port that another process uses is reported once, with the fix', async (t
     (line) => lines.push(line),
   );
   for (let round = 0; round < 3; round++) await ports.set([port]);
+  t.deepEqual(ports.unavailable, [port]);
   await ports.close();
   t.deepEqual(lines, [
     `The node's port ${port} is not available on localhost: another process uses it. For Ingresses, choose other ports with --edge-ports.`,
