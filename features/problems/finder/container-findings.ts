@@ -19,6 +19,8 @@ const STARTUP_GRACE_MS = 2 * MINUTE;
 
 const PULL_REASONS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
 const CONFIG_REASONS = ['CreateContainerConfigError', 'CreateContainerError'];
+/** Runtimes report 255 for a container that was running when they stopped. */
+const KILLED_CODES = [137, 143, 255];
 const EXIT_MEANINGS: Readonly<Record<number, string>> = {
   126: 'command not executable',
   127: 'command not found',
@@ -104,6 +106,7 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const isOver = last.exitCode === 0 && state?.terminated !== undefined && pod.spec.restartPolicy !== 'Always';
   const isInitDone = last.exitCode === 0 && status.ready && !state?.running;
   if (!isBackingOff && (restartCount < 2 || ranMs > STABLE_MS || isOver || isInitDone)) return [];
+  if (!isBackingOff && endedWithSandbox(pod, last)) return [];
   // A container that runs between two crashes has not recovered until it has clearly outlasted its previous run.
   const untilMs = state?.running && timeOr(pod, state.running.startedAt) + Math.max(RECOVERY_MS_MIN, 2 * ranMs);
   const { cause, advice } = describeCrash(container, last);
@@ -112,6 +115,12 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   return [
     { reason: 'CrashLoop', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command, log, ...probed },
   ];
+}
+
+/** Whether the run was killed, and the pod got a new sandbox since it began, as after an outage of its node. */
+function endedWithSandbox(pod: Pod, { exitCode, startedAt }: Termination): boolean {
+  const sandbox = conditionWith(pod, 'PodReadyToStartContainers', 'True');
+  return KILLED_CODES.includes(exitCode) && sandbox !== undefined && sinceOf(pod, sandbox) > timeOr(pod, startedAt);
 }
 
 function describeOutOfMemory(pod: Pod, { name, resources }: Container): Pick<Finding, 'cause' | 'advice'> {

@@ -43,6 +43,8 @@ export interface Finding {
   readonly mayAwaitTermination?: boolean;
   /** A cluster-scoped type that reports the same. The finding is for the searches that do not include that type. */
   readonly standsInFor?: string;
+  /** The node that the cause names. Other pods of the same owner may wait for others. */
+  readonly awaitedNode?: string;
   /** The node whose full disk is the cause. */
   readonly fullNode?: string | undefined;
   /** The keys of the claims of a pod that a taint keeps out. Disk pressure on their node is then the cause. */

@@ -57,7 +57,7 @@ function merge(all: readonly Report[]): FoundProblem {
     since: formatTime(
       reports.reduce((first, one) => Math.min(first, one.startMs ?? one.finding.sinceMs), finding.sinceMs),
     ),
-    cause: shorten(finding.cause),
+    cause: shorten(finding.cause + describeOtherNodes(finding, reports)),
     event: event && shorten(event),
     advice,
     command,
@@ -65,4 +65,10 @@ function merge(all: readonly Report[]): FoundProblem {
     count: reports.length,
   };
   return { problem, log };
+}
+
+function describeOtherNodes({ awaitedNode }: Finding, reports: readonly Report[]): string {
+  const nodes = new Set(reports.flatMap(({ finding }) => finding.awaitedNode ?? []));
+  const others = [...nodes].filter((node) => node !== awaitedNode).sort();
+  return others.length > 0 ? ` Other pods wait for ${others.join(', ')}.` : '';
 }

@@ -57,6 +57,7 @@ const releaseCommand = ({ metadata }: Node): string => `troupe machines release 
 
 const findingFor = (node: Node, texts: Pick<Finding, 'cause' | 'advice' | 'command'>): Finding => ({
   reason: 'WaitsForMachine',
+  awaitedNode: node.metadata.name,
   sinceMs: sinceOf(node, conditionWith(node, 'Ready', 'Unknown')),
   ...texts,
   ...outageAdviceOf(node),

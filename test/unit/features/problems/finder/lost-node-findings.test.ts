@@ -1,4 +1,5 @@
 import test, { type ExecutionContext } from 'ava';
+import { findInContainer } from '../../../../../features/problems/finder/container-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { findWaitingPods } from '../../../../../features/problems/finder/waiting-pods.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
@@ -111,4 +112,25 @@ test('a terminating pod waits for the release only if a Recreate rollout waits f
   t.is(await countWaiting('Recreate', 0, '2026-01-01T00:00:00Z'), 1);
   t.is(await countWaiting('Recreate', 1, '2026-01-01T00:00:00Z'), 0);
   t.is(await countWaiting('RollingUpdate', 0, '2026-01-01T00:00:00Z'), 0);
+});
+
+test('a problem names every machine that the pods of its owner wait for', async (t) => {
+  const [first, second] = [aPod('db', 'StatefulSet'), aPod('db', 'StatefulSet', { nodeName: 'b' })];
+  second.metadata.name = 'db-1';
+  const [problem] = await findProblems(t, 'WaitsForMachine', [dead, aWatchingNode('b', 'Unknown'), first, second]);
+  t.regex(problem!.cause, /machine a,.* Other pods wait for b\.$|machine b,.* Other pods wait for a\.$/);
+});
+
+test('a container that outages of its node have killed is not in a crash loop', (t) => {
+  const at = (minute: number) => `2026-01-01T00:0${minute}:00Z`;
+  const terminated = { exitCode: 137, startedAt: at(2), finishedAt: at(3) };
+  const state = { running: { startedAt: at(4) } };
+  const status = { name: 'main', ready: true, restartCount: 2, state, lastState: { terminated } };
+  const reasonsWithSandboxFrom = (minute: number) => {
+    const conditions = [{ type: 'PodReadyToStartContainers', status: 'True', lastTransitionTime: at(minute) }];
+    const pod = { ...aPod('db', 'StatefulSet'), status: { conditions, startTime: at(0) } };
+    return findInContainer(pod as never, { name: 'main' }, status as never).map(({ reason }) => reason);
+  };
+  t.deepEqual(reasonsWithSandboxFrom(4), []);
+  t.deepEqual(reasonsWithSandboxFrom(1), ['CrashLoop']);
 });
