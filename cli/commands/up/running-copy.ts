@@ -2,7 +2,7 @@
 import { readLayout } from '../../../server/distributed/layout.js';
 import { findOriginal } from '../../../server/node/original-directory.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
-import { displayPath } from '../../../server/process/command-line.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 
 /** The two clusters would remove each other's containers. */
 export function assertNotRunningCopy(dataDirectory: string): void {
@@ -17,7 +17,8 @@ export function assertNotRunningCopy(dataDirectory: string): void {
 export function assertNotDistributedCopy(dataDirectory: string): void {
   const original = findOriginal(dataDirectory, readLayout(dataDirectory)?.directory);
   if (original === undefined) return;
+  const purge = commandLine('down', ['--purge', ...dataFlag(dataDirectory)]);
   throw new Error(
-    `${displayPath(dataDirectory)} is a copy of the distributed cluster in ${displayPath(original)}, and both would use the same volumes. Start that one, or delete this copy with \`troupe down --purge\``,
+    `${displayPath(dataDirectory)} is a copy of the distributed cluster in ${displayPath(original)}, and both would use the same volumes. Start that one, or delete this copy with \`${purge}\``,
   );
 }

@@ -1,6 +1,6 @@
 /** `troupe up --hosts` with simulated nodes. The check `distributed` uses real ones. */
 import { once } from 'node:events';
-import { existsSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
@@ -75,6 +75,14 @@ withServers(
     const again = await startTroupe(t, { data, asBefore: true, api: '', as: { env } });
     t.regex(again.output, /2 hosts, a gateway and 2 simulated nodes/);
     await eventually(async () => t.is((await api('GET', '/api/v1/namespaces/default/configmaps/kept')).status, 200));
+
+    const copy = newDataDirectory();
+    cpSync(data, copy, { recursive: true, filter: (file) => !lstatSync(file).isSocket() });
+    await t.throwsAsync(runTroupe(['up', '--data', copy], { env }), {
+      message: /is a copy of the distributed cluster/,
+    });
+    await runTroupe(['down', '--purge', '--yes', '--data', copy], { env });
+    t.deepEqual([existsSync(copy), readStatus(data) !== undefined], [false, true]);
 
     await troupe('cluster', 'remove', 'host', 'host-1');
     await t.throwsAsync(troupe('cluster', 'remove', 'host', 'host-2'), { message: /host-2 is the last host/ });
