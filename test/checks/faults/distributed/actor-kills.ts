@@ -144,7 +144,9 @@ async function watchStarts({ docker }: UserMachine): Promise<{ repeated(): strin
 }
 
 async function measureAgents({ onEngineMachine }: UserMachine): Promise<AgentUse[]> {
+  // A child has its parent's command line, and one thread, until it starts its program.
   const script = `for file in $(grep -las 'distributed-agen[t]' /proc/[0-9]*/cmdline); do
+  [ $(ls \${file%/*}/task 2>/dev/null | wc -l) -gt 1 ] || continue
   echo $(ls \${file%/*}/fd | wc -l) $(awk '/^RssAnon/ { print $2 }' \${file%/*}/status); done`;
   const rows = (await onEngineMachine(script))
     .trim()
