@@ -18,7 +18,7 @@ const gap = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator
 export const chaosMutations = [
   fault('it strikes another pod', 'one.uid === uid &&', 'true ||'),
   fault('another namespace can end it', 'keyOfObject(one.pod) === pod', 'true'),
-  fault('another namespace shares its record', 'const key = `', 'const key = uid + id || `'),
+  fault('another namespace shares its record', 'const key = `${pod}', 'const key = uid + id || `${pod}'),
   fault("a thaw ends other pods' freezes", 'if (worker.uid === uid && ', 'if ('),
   fault('an abandoned one stays', 'void this.#end(key, tracked)', '{}'),
   fault('it outlasts a shutdown', '[...this.#faults].map', '[].map'),

@@ -47,7 +47,8 @@ async function startSupervisor(t: ExecutionContext, { nats, gateway }: ClusterPr
 }
 
 test('faults reach the supervisor if there is one, and an experiment outlasts its own kill of the gateway', async (t) => {
-  const cluster = await ClusterProcesses.start({ hosts: 1, flags: ['--allow-chaos'] });
+  const nodeFlags = ['--name', 'node-1', '--exact-name']; // As the supervisor names its agents.
+  const cluster = await ClusterProcesses.start({ hosts: 1, flags: ['--allow-chaos'], nodeFlags });
   t.teardown(() => cluster.stop());
   const chaos = (line: string) =>
     runTroupe(['chaos', ...line.split(' '), '--kubeconfig', cluster.kubeconfig]).then(
