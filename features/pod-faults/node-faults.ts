@@ -12,7 +12,7 @@ import { keyOfObject } from '../../schemas/meta/object.js';
 
 export interface Injection {
   isActive(): boolean;
-  /** Of a fault that can end early without a call of `end`. Never rejects. */
+  /** Set if the fault can end early without a call of `end`. Never rejects. */
   readonly ended?: Promise<unknown>;
   /** Idempotent. Never rejects. */
   end(): Promise<PodFaultResult>;

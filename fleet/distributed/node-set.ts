@@ -45,7 +45,7 @@ export class NodeSet {
     this.#offering = this.#offerPorts().catch(() => {}); // It ends by the abort.
   }
 
-  /** The ports that nodes offer, but that do not lead to them on localhost. */
+  /** The ports that nodes offer, but that cannot be opened on localhost. */
   get unavailablePorts(): readonly number[] {
     return this.#loopback.unavailable;
   }

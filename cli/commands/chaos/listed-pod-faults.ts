@@ -1,4 +1,4 @@
-/** Finds the faults that pods list in their status, whoever injected them, and ends them. */
+/** Finds the faults that pods list in their status, from any client, and ends them. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { type ActivePodFault, activePodFaults } from '../../../schemas/chaos/active-pod-faults.js';
 import { POD_FAULTS_PATH } from '../../../schemas/chaos/pod-faults-api.js';

@@ -24,5 +24,5 @@ function stateFinding({ parts, faults }: DistributedStatus): Finding {
 
 function portFinding(port: number): Finding {
   const fix = 'stop the process that uses it, or choose another port';
-  return bad('localhost', `port ${port} does not lead to this cluster: it is in use, or needs root`, fix);
+  return bad('localhost', `port ${port} is not forwarded to this cluster: it is in use, or needs root`, fix);
 }

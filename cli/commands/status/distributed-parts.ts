@@ -24,7 +24,7 @@ export function describeParts({ parts, faults, unavailablePorts = [] }: Distribu
   ]);
   const errors = parts.flatMap(({ name, error }) => (error ? `${name} fails to start: ${error}` : []));
   const ports = unavailablePorts.map(
-    (port) => `Port ${port} on localhost does not lead to this cluster: it is in use, or needs root.`,
+    (port) => `Port ${port} on localhost is not forwarded to this cluster: it is in use, or needs root.`,
   );
   return [...columnsOf([['PART', 'STATE', 'RESTARTS', 'SITE', 'FAULT'], ...rows]), ...errors, ...ports];
 }

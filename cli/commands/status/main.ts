@@ -35,7 +35,7 @@ interface ClusterStatus {
   readonly process: number;
   /** On this machine's node. Absent if there is none. */
   readonly pausedPods?: readonly PausedPod[] | undefined;
-  /** Of a cluster that was created with `--hosts`. */
+  /** Set if the cluster was created with `--hosts`. */
   readonly distributed?: DistributedParts | undefined;
   /** This machine's role in a cluster created by `troupe init`. */
   readonly fleet?: {

@@ -12,7 +12,7 @@ import type { Tone } from '../../ui/status.js';
 
 export interface Run {
   readonly namespace: string;
-  /** Of the ConfigMap. */
+  /** The ConfigMap's name. */
   readonly name: string;
   readonly createdAtMs: number;
   /** Undefined if it is malformed. */
