@@ -13,6 +13,7 @@ import { removeForcibly } from '../../../node-agent/containers/docker/remove.js'
 import { type TarEntry, tarArchive } from '../../../node-agent/containers/tar-archive.js';
 import type { EnginePart, PartEvents, PartFiles } from '../../distributed/part-events.js';
 import { SERVERS_IMAGE } from './node-image.js';
+import { RelayQueue } from './relay-queue.js';
 
 export interface ServerCommand {
   readonly name: string;
@@ -118,7 +119,8 @@ async function serve(
   attached: Socket,
   events: PartEvents,
 ): Promise<string> {
-  const listener = createServer((client) => void relay(engine, container, port, client).catch(() => client.destroy()));
+  const relays = new RelayQueue({ open: () => connectInContainer(engine, container, port), decode: unframe });
+  const listener = createServer({ noDelay: true }, (client) => relays.add(client));
   listener.maxConnections = CONNECTIONS_MAX;
   try {
     await once(listener.listen(port, LOOPBACK), 'listening');
@@ -132,12 +134,10 @@ async function serve(
   }
 }
 
-async function relay(engine: Engine, container: string, port: number, client: Socket): Promise<void> {
-  client.setNoDelay().on('error', () => {});
+async function connectInContainer(engine: Engine, container: string, port: number): Promise<Socket> {
   const options = { Cmd: ['busybox', 'nc', LOOPBACK, String(port)], AttachStdin: true, AttachStdout: true };
   const exec = await engine.call((docker) => docker.getContainer(container).exec(options));
-  const server = (await engine.call(() => exec.start({ hijack: true, stdin: true }))) as Socket;
-  await pipeline(client, server, unframe, client).finally(() => server.destroy());
+  return (await engine.call(() => exec.start({ hijack: true, stdin: true }))) as Socket;
 }
 
 async function* unframe(chunks: AsyncIterable<Buffer>): AsyncGenerator<Uint8Array> {

@@ -97,7 +97,7 @@ async function killProcesses(user: User): Promise<void> {
     'agent/node-1': 'node-1',
   };
   for (const [target, name] of Object.entries(targets)) {
-    await apply(user, configMap(`before-${name}`));
+    await eventually(() => apply(user, configMap(`before-${name}`)), { withinMs: WAIT_MS });
     await until(
       () => user.troupe('chaos', 'kill', target).catch(String),
       (text) => text.includes('killed'),
