@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { nodeAskSubject } from '../../../../bus/subjects.js';
 import { InstanceFence } from '../../../../node-agent/node/instance-fence.js';
@@ -99,6 +101,24 @@ test('a node whose runtime cannot list its containers after a kill is NotReady u
   runtime.list = list;
   await stage.until(() => readiness() === 'True');
   t.false(workerOf(stage)!.closed);
+});
+
+test('the state of killed instances is garbage collected', async (t) => {
+  const stage = await startWithReadyPod();
+  const workers: WeakRef<object>[] = [];
+  for (let kills = 0; kills < 10; kills++) {
+    workers.push(new WeakRef(workerOf(stage)!));
+    await kill(stage);
+    await pass(stage, 300);
+  }
+  await stage.clock.advance(60_000);
+  await settle();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  t.deepEqual(
+    workers.flatMap((worker, index) => (worker.deref() ? [index] : [])),
+    [],
+  );
 });
 
 test('kills add no heartbeats, probes or watches of the runtime', async (t) => {
