@@ -5,8 +5,9 @@ export const EXPERIMENT_RECORD_LABEL = 'troupe.dev/experiment-record';
 export const EXPERIMENT_RECORD_KEY = 'record.json';
 
 export const experimentRecordLimits = {
-  /** Per namespace. A new run deletes the oldest records beyond this number. */
-  recordsMax: 10,
+  /** The default and the largest value of `--keep-records`, which counts per namespace. */
+  recordsDefault: 10,
+  recordsMax: 100,
   /** With these three, a record fits into a ConfigMap even if JSON escapes every character. */
   stepsMax: 300,
   /** Shared equally by the checks. */

@@ -1,5 +1,6 @@
 /** Defines `troupe chaos`. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { experimentRecordLimits } from '../../../schemas/chaos/experiment-record.js';
 import { examples } from '../../../server/process/command-line.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js';
@@ -34,6 +35,12 @@ export function addChaos(program: Command): void {
     .argument('[file]', 'YAML file with faults and steady-state checks (see docs/chaos/experiments.md)')
     .option('--plan <file>', 'The same as the argument')
     .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", parseSeed)
+    .option(
+      '--keep-records <number>',
+      "Keep this many of the namespace's experiments for the dashboard, and delete older ones; 0 records and deletes nothing",
+      parseRecordCount,
+      experimentRecordLimits.recordsDefault,
+    )
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',
@@ -75,6 +82,12 @@ function addFlag(command: Command, flag: FaultFlag): void {
   const accept = (text: string, earlier?: string) => acceptValue(flag, short ? text.replace(/^=/, '') : text, earlier);
   if (!value) command.option(names, help);
   else command.option(`${names} <${value}>`, help, accept, byDefault);
+}
+
+function parseRecordCount(text: string): number {
+  const { recordsMax } = experimentRecordLimits;
+  if (/^\d+$/.test(text) && Number(text) <= recordsMax) return Number(text);
+  throw new InvalidArgumentError(`Must be an integer from 0 to ${recordsMax}.`);
 }
 
 function parseSeed(text: string): number {

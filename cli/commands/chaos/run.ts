@@ -24,6 +24,7 @@ import { stderr, stdout } from '../../../server/process/terminal.js';
 export interface RunOptions extends AdminOptions {
   readonly plan?: string;
   readonly seed?: number;
+  readonly keepRecords: number;
   readonly output?: 'json';
 }
 
@@ -47,7 +48,8 @@ export async function run(file: string | undefined, options: RunOptions): Promis
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => void stderr.line(line);
     const isOverNats = options.bus !== undefined;
-    recorder = probes && startRecording({ name: plan.name, seed }, probes, client!, namespace);
+    if (probes && options.keepRecords > 0)
+      recorder = startRecording({ name: plan.name, seed }, probes, client!, namespace, options.keepRecords);
     const timeline = recorder?.timeline;
     const deps = { admin, isOverNats, client, podFaults, outage, downNodes, namespace, probes, timeline, print };
     const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();

@@ -1,6 +1,6 @@
 import { type ReactElement, useMemo } from 'react';
 import { Link } from 'wouter';
-import { EXPERIMENT_RECORD_LABEL, experimentRecordLimits } from '../../../schemas/chaos/experiment-record.js';
+import { EXPERIMENT_RECORD_LABEL } from '../../../schemas/chaos/experiment-record.js';
 import { resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';
 import { useServerNow } from '../../data/use-server-now.js';
@@ -54,10 +54,7 @@ export function RunList(): ReactElement {
   const nowMs = useServerNow(namespaces);
   const rows = runs?.map((run): Row => ({ ...run, state: stateOf(run, nowMs) }));
   return (
-    <Page
-      title="Experiments"
-      description={`The latest ${experimentRecordLimits.recordsMax} chaos experiments of each namespace, and what their checks saw`}
-    >
+    <Page title="Experiments" description="The latest chaos experiments of each namespace, and what their checks saw">
       {data?.isTruncated && <Notice title="Not all runs are listed">Choose a namespace to see the others.</Notice>}
       <Card flush>
         {rows && <Table label="Experiments" columns={COLUMNS} rows={rows} rowKey={runPath} empty={<NoRuns />} />}

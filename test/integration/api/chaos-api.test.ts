@@ -209,6 +209,24 @@ test.serial('invalid faults are refused with a Status, and kill nothing', async 
   t.is((await api('GET', '/troupe/v1/actors?address=job-controller')).body.restarts, 0);
 });
 
+test.serial('--keep-records decides how many records of experiments remain, and 0 leaves them alone', async (t) => {
+  const { api, troupe } = t.context;
+  const checks = `calm: ${PATIENT}\nsteadyState: [{ ready: deploy/hello, tolerate: ${PATIENT} }]\n`;
+  const plan = `${checks}steps: [{ do: kill actor job-controller }]`;
+  const recordsAfter = async (count: string): Promise<string[]> => {
+    t.is((await startExperiment(troupe, plan, '--keep-records', count).ended).code, 0);
+    const { body } = await api('GET', '/api/v1/configmaps?labelSelector=troupe.dev/experiment-record');
+    return body.items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
+  };
+  const first = await recordsAfter('1');
+  t.is(first.length, 1);
+  t.deepEqual(await recordsAfter('0'), first);
+  const second = await recordsAfter('1');
+  t.is(second.length, 1);
+  t.notDeepEqual(second, first);
+  t.regex((await startExperiment(troupe, plan, '--keep-records', '101').ended).stderr, /from 0 to 100/);
+});
+
 test.serial('an experiment passes if the application recovers, also after every actor was killed', async (t) => {
   const { actors } = (await t.context.api('GET', '/troupe/v1/actors')).body as ActorList;
   t.true(actors.length > 30);

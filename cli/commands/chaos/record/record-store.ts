@@ -6,7 +6,6 @@ import {
   EXPERIMENT_RECORD_KEY,
   EXPERIMENT_RECORD_LABEL,
   type ExperimentRecord,
-  experimentRecordLimits,
 } from '../../../../schemas/chaos/experiment-record.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
@@ -40,6 +39,8 @@ export class ConfigMapRecordStore implements RecordStore {
     namespace: string,
     private readonly clock: Clock,
     random: Random,
+    /** How many records `prune` keeps, including this run's. */
+    private readonly keptCount: number,
   ) {
     this.#name = NAME_PREFIX + nameSuffix(random, SUFFIX_LENGTH);
     this.#collection = `/api/v1/namespaces/${namespace}/configmaps`;
@@ -74,8 +75,7 @@ export class ConfigMapRecordStore implements RecordStore {
       .map(({ metadata }) => metadata)
       .filter(({ name }) => name !== this.#name && isGeneratedName(name))
       .sort((a, b) => parseTime(b.creationTimestamp) - parseTime(a.creationTimestamp));
-    for (const metadata of newestFirst.slice(experimentRecordLimits.recordsMax - 1))
-      await this.#delete(metadata, signal);
+    for (const metadata of newestFirst.slice(this.keptCount - 1)) await this.#delete(metadata, signal);
   }
 
   async #delete({ name, uid, resourceVersion }: KubeObject['metadata'], signal: AbortSignal): Promise<void> {

@@ -15,8 +15,9 @@ export function startRecording(
   probes: readonly Probe[],
   client: ClusterClient,
   namespace: string,
+  keptCount: number,
 ): RunRecorder {
   const clock = new ForegroundClock();
-  const store = new ConfigMapRecordStore(client, namespace, clock, new SystemRandom());
+  const store = new ConfigMapRecordStore(client, namespace, clock, new SystemRandom(), keptCount);
   return new RunRecorder(new RunTimeline(experiment, probes, clock), store, clock, (line) => void stderr.line(line));
 }

@@ -154,7 +154,7 @@ function aStore(clock: ManualClock, response: object) {
     requests.push({ method, where, body });
     return response as T;
   };
-  return { store: new ConfigMapRecordStore({ json }, 'shop', clock, new SystemRandom()), requests };
+  return { store: new ConfigMapRecordStore({ json }, 'shop', clock, new SystemRandom(), 10), requests };
 }
 
 test("pruning deletes only the oldest records, and never a user's copy", async (t) => {
