@@ -119,7 +119,7 @@ async function serve(
   attached: Socket,
   events: PartEvents,
 ): Promise<string> {
-  const relays = new RelayQueue({ open: () => connectInContainer(engine, container, port), decode: unframe });
+  const relays = new RelayQueue({ open: () => connectInContainer(engine, container, port), decode: skipGreeting });
   const listener = createServer({ noDelay: true }, (client) => relays.add(client));
   listener.maxConnections = CONNECTIONS_MAX;
   try {
@@ -134,10 +134,26 @@ async function serve(
   }
 }
 
+/** Resolves when the command has started. The engine replies before that, so the command prints a byte first. */
 async function connectInContainer(engine: Engine, container: string, port: number): Promise<Socket> {
-  const options = { Cmd: ['busybox', 'nc', LOOPBACK, String(port)], AttachStdin: true, AttachStdout: true };
+  const options = {
+    Cmd: ['sh', '-c', `echo; exec busybox nc ${LOOPBACK} ${port}`],
+    AttachStdin: true,
+    AttachStdout: true,
+  };
   const exec = await engine.call((docker) => docker.getContainer(container).exec(options));
-  return (await engine.call(() => exec.start({ hijack: true, stdin: true }))) as Socket;
+  const socket = (await engine.call(() => exec.start({ hijack: true, stdin: true }))) as Socket;
+  socket.on('error', () => {}); // It closes too.
+  await new Promise((resolve) => socket.once('readable', resolve).once('close', resolve));
+  return socket;
+}
+
+async function* skipGreeting(chunks: AsyncIterable<Buffer>): AsyncGenerator<Uint8Array> {
+  let isFirst = true;
+  for await (const data of unframe(chunks)) {
+    yield isFirst ? data.subarray(1) : data;
+    isFirst = false;
+  }
 }
 
 async function* unframe(chunks: AsyncIterable<Buffer>): AsyncGenerator<Uint8Array> {
