@@ -52,6 +52,9 @@ const serverFlags = fs
     (flag) => !flag.startsWith('--max-old-space-size') || !/--max.heap.size/.test(process.env.NODE_OPTIONS ?? ''),
   );
 
+/** These run without those flags, as in troupe.sh. */
+const clientCommands = ['k', 'kubectl', 'stack', 'compose', 'status', 'problems', 'logs', 'top', 'actors'];
+
 /** The optional dependencies that contain Node 24: Troupe's own, and those of tools/node-packages. */
 const nodePackages = {
   'linux-x64': 'troupe',
@@ -163,7 +166,8 @@ function runBundle(command, args) {
   build.bundle();
   build.bundleDashboard({ isOptional: true });
   if (needsDeclarations) build.declareSdk();
-  become(node, [...serverFlagsFor(node), path.join(buildFolder, 'bundle', 'main.js'), command, ...args]);
+  const flags = clientCommands.includes(command) ? [] : serverFlagsFor(node);
+  become(node, [...flags, path.join(buildFolder, 'bundle', 'main.js'), command, ...args]);
 }
 
 function runCompiled(command, args) {

@@ -27,7 +27,7 @@ export const definedName = (word: string): string => DEFINED_NAMES.get(word) ?? 
 /** Lets completion and suggestions know the other words. Call after adding the commands. */
 export function addOtherNames(program: Command): void {
   for (const [word, name] of DEFINED_NAMES) {
-    const command = program.commands.find((one) => one.name() === name)!;
-    if (!command.aliases().includes(word)) command.alias(word);
+    const command = program.commands.find((one) => one.name() === name);
+    if (command && !command.aliases().includes(word)) command.alias(word);
   }
 }

@@ -60,6 +60,8 @@ if [ "$node" = node ] && ! node -e 'const [a, b] = process.versions.node.split("
 fi
 
 read -r flags < "$root/cli/node-flags"
+# Clients need no tuning, and V8 flags keep Node from using the compiled code of its own modules.
+case ${1-} in k | kubectl | stack | compose | status | problems | logs | top | actors) flags= ;; esac
 # V8 aborts if it gets both limits.
 case ${NODE_OPTIONS-} in *--max?heap?size*) flags=${flags% --max-old-space-size-percentage=*} ;; esac
 # The flags only tune V8, and a later Node on the PATH may have dropped one.

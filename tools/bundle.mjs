@@ -3,6 +3,7 @@ import { build } from 'esbuild';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { bindBuiltins } from './bind-builtins.ts';
 import { bundledComponents, npmComponent } from './licenses/components.ts';
 import { writeNotices } from './licenses/notices.ts';
 
@@ -135,8 +136,9 @@ const options = {
   external: ['lmdb'], // Native code.
   metafile: true,
 };
-const { metafile } = await build({
+const { metafile, outputFiles } = await build({
   ...options,
+  write: false,
   entryPoints: {
     main: 'cli/main.ts',
     'root-worker': 'node-agent/root-work/root-worker.ts',
@@ -147,6 +149,11 @@ const { metafile } = await build({
   },
   splitting: true,
 });
+mkdirSync(outdir, { recursive: true });
+for (const file of outputFiles) {
+  const { imports } = metafile.outputs[path.relative(root, file.path)];
+  writeFileSync(file.path, bindBuiltins(file.text, imports));
+}
 
 // One file: loading a chunk takes real time, which a seed cannot control, and sharing would split the server's chunks.
 const simulator = await build({

@@ -13,7 +13,7 @@ const systemd = path.join(root, 'deploy', 'systemd');
 const units = readdirSync(systemd).filter((name) => name.endsWith('.service'));
 const read = (...names: readonly string[]) => readFileSync(path.join(...names), 'utf8');
 const processFlags = Object.values(processCommands()).flatMap(({ options }) => options.map(({ long }) => long));
-const otherCommands = read(root, 'cli', 'other-commands.ts');
+const otherCommands = read(root, 'cli', 'all-commands.ts');
 
 const fieldsOfServices = [
   'build',

@@ -38,7 +38,7 @@ function runnableCommands(command: Command, words: readonly string[] = []): stri
 }
 
 test('every command has a decision about the cluster that it finds', async (t) => {
-  const commands = runnableCommands(await createProgram('status'));
+  const commands = runnableCommands(await createProgram('--help'));
   const longestFirst = commands.toSorted((a, b) => b.length - a.length);
   const commandOf = (line: string): string => longestFirst.find((name) => `${line} `.startsWith(`${name} `)) ?? line;
   t.deepEqual([...new Set([...lines.map(commandOf), ...notRun])].sort(), commands.sort());

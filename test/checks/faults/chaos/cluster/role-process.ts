@@ -7,12 +7,13 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { troupeEntryPoint } from '../../../../harness/cluster/troupe-process.js';
 import { deadlineFor, waitForOutput } from '../../../../harness/deadlines.js';
 
 export type Role = 'host' | 'gateway' | 'node';
 
-/** The current version's entry point. */
-const ownProgram = fileURLToPath(new URL('../../../../../cli/main.js', import.meta.url));
+/** The current version's entry point. A preloaded module can change the compiler's output, but not the bundle. */
+const compiledProgram = fileURLToPath(new URL('../../../../../cli/main.js', import.meta.url));
 const readyDeadlineMs = 240_000;
 const leaveDeadlineMs = deadlineFor(60_000);
 const outputMax = 64 * 1_024;
@@ -41,7 +42,7 @@ export class RoleProcess {
   program: string;
 
   constructor(readonly options: RoleOptions) {
-    this.program = options.program ?? ownProgram;
+    this.program = options.program ?? (options.hook ? compiledProgram : troupeEntryPoint);
     mkdirSync(options.folder, { recursive: true });
     if (processes.size === 0)
       process.prependOnceListener('exit', () => processes.forEach((each) => each.#child?.kill('SIGKILL')));

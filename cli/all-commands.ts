@@ -1,9 +1,7 @@
-/** Defines all commands but `up`, which starts sooner and stays smaller without them. */
-import { Argument, type Command, Option } from 'commander';
+/** Defines all commands, for help, completion and the commands that command-definitions.ts does not list. */
+import { Argument, type Command } from 'commander';
 import { examples } from '../server/process/command-line.js';
 import { addToList } from '../server/flags/list-flag.js';
-import { parseDirectory } from '../server/flags/shared-flags.js';
-import { addOtherNames } from './command-names.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addAddon } from './commands/addon/addon-command.js';
 import { addBackup } from './commands/backup/backup-command.js';
@@ -19,11 +17,12 @@ import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
 import { addHelm } from './commands/helm/helm-command.js';
 import { addImage } from './commands/image/image-command.js';
+import { addDown, addStatus } from './commands/local-cluster-commands.js';
 import { addLogs } from './commands/logs/logs-command.js';
 import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addProblems } from './commands/problems/problems-command.js';
-import { addRoles } from './commands/process-commands.js';
+import { addRoles, addUp } from './commands/process-commands.js';
 import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
 import { addStack } from './commands/stack/stack-commands.js';
@@ -32,16 +31,9 @@ import { addTestCluster } from './commands/test-cluster/test-cluster-command.js'
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { addVolume } from './commands/volume/volume-command.js';
-import { givenFlags } from './flags/cluster-flags.js';
-import { parseJsonFormat } from './flags/shared-flags.js';
 
-/** `word` is the command that is about to run. */
-export function addOtherCommands(program: Command, word: string): void {
-  if (word === 'test-cluster') {
-    // Flags after the first argument belong to the user's command.
-    addTestCluster(program.enablePositionalOptions()).passThroughOptions();
-    return;
-  }
+export function addAllCommands(program: Command): void {
+  addUp(program);
   addDown(program);
   addStatus(program);
   addCluster(program);
@@ -50,8 +42,6 @@ export function addOtherCommands(program: Command, word: string): void {
   addSupportBundle(program);
   addCerts(program);
   addBackup(program);
-  // Otherwise `backup` would take the flags of its subcommands.
-  if (word === 'backup') program.enablePositionalOptions();
   addRestore(program);
   addFleet(program);
   addSites(program);
@@ -60,8 +50,6 @@ export function addOtherCommands(program: Command, word: string): void {
   addDashboard(program);
   addClient(program);
   addStack(program);
-  // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
-  if (word === 'stack') program.enablePositionalOptions();
   addImage(program);
   addVolume(program);
   addHelm(program);
@@ -81,7 +69,6 @@ export function addOtherCommands(program: Command, word: string): void {
   addIngressProxy(program);
   addChaos(program);
   addAboutTroupe(program);
-  addOtherNames(program);
 }
 
 /** A count is no list, so it replaces an earlier value, and the reverse. */
@@ -123,34 +110,6 @@ function addPermissions(program: Command): void {
       ]),
     )
     .action(async (options) => (await import('./commands/permissions/main.js')).runPermissionsCommand(options));
-}
-
-function addDown(program: Command): void {
-  program
-    .command('down')
-    .description('Stop a cluster of `troupe up` and remove its containers and network')
-    .option('--data-dir, --data <dir>', 'Data directory of the cluster', parseDirectory, './.troupe')
-    .option('--purge', "Also delete the cluster's data", false)
-    .addOption(
-      new Option('--keep-pods', 'Stop only Troupe; pods keep running and the next start adopts them').conflicts(
-        'purge',
-      ),
-    )
-    .option('--yes', 'With --purge, do not ask for confirmation', false)
-    .option('--dry-run', 'Change nothing; with --purge, name the claims whose data would be deleted')
-    .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
-    .action(async (options, command: Command) =>
-      (await import('./commands/down/main.js')).runDown(givenFlags(command).data, options),
-    );
-}
-
-function addStatus(program: Command): void {
-  program
-    .command('status')
-    .description('List the clusters running on this machine')
-    .option('--data-dir, --data <dir>', 'Show only the cluster in this data directory')
-    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
-    .action(async (options) => (await import('./commands/status/main.js')).showStatus(options));
 }
 
 function addClient(program: Command): void {
