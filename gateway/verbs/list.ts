@@ -99,10 +99,19 @@ export function listMetadata(listed: Listed, { selection, nowMs }: ListOptions):
   return JSON.stringify(selection.hasSelectors ? metadata : { ...metadata, remainingItemCount: page.remaining });
 }
 
+/** A list that names a resourceVersion may need history, which only the cache of the whole type has. */
+function readNamespace(call: ResourceCall, options: ListOptions): Promise<ResourceCache | undefined> | undefined {
+  const { selection, limit, resourceVersion } = options;
+  const { namespace } = selection;
+  if (call.cache || namespace === undefined || (resourceVersion !== '' && resourceVersion !== '0')) return undefined;
+  const continuedVersion = options.continue === '' ? undefined : decodeContinue(options.continue).resourceVersion;
+  return call.deps.caches.forNamespace(call.definition.type, { namespace, limit, continuedVersion });
+}
+
 export async function list(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), LIST_SHAPES);
   const options = listOptionsOf(call);
-  const listed = await pageOf(await cacheOf(call), options);
+  const listed = await pageOf((await readNamespace(call, options)) ?? (await cacheOf(call)), options);
   const { entries } = listed.page;
   if (readsHelmRecords(call)) await checkHelmRecords(call, entries);
   return listResponse(call, entries, listMetadata(listed, options), negotiated);

@@ -6,6 +6,7 @@
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { SnapshotStore, StoredSnapshot } from '../snapshots/snapshot-store.js';
+import type { StorePart } from '../snapshots/store-part.js';
 import type { ParsedRing } from '../views/parsed-ring.js';
 import type { CacheEntry, ResourceCache } from '../views/resource-cache.js';
 import type { Committed } from '../views/type-cache.js';
@@ -70,6 +71,11 @@ export class OwnedStates implements ActorStates {
     this.#entries.set(snapshot.key, this.#findShared(snapshot) ?? this.#entry(snapshot));
   }
 
+  /** Like `addLoaded`, for an entry of a cache that has every commit from before the claim. */
+  addCached(entry: CacheEntry): void {
+    if (!this.#entries.has(entry.key)) this.#entries.set(entry.key, entry);
+  }
+
   /** Marks the shard as fully loaded. */
   markLoaded(): void {
     this.#isLoaded = true;
@@ -111,16 +117,28 @@ function isSameRevision(
 }
 
 /**
- * Loads several shards of one type in a single pass. `slotOf` replaces the slots that are stored with the objects.
- * Rejects if the store becomes unavailable.
+ * Loads several shards of one type in a single pass. `slotOf` replaces the slots that are stored with the objects, and
+ * `part` must then contain the shards' objects. Rejects if the store becomes unavailable.
  */
 export async function loadShards(
   type: string,
   shards: ReadonlyMap<number, OwnedStates>,
   store: SnapshotStore,
   slotOf?: (key: ObjectKey) => number,
+  part?: StorePart,
 ): Promise<void> {
-  for await (const page of store.load(type, slotOf ? undefined : [...shards.keys()]))
+  for await (const page of store.load(type, slotOf ? undefined : [...shards.keys()], part))
     for (const snapshot of page) shards.get(slotOf?.(snapshot.key) ?? snapshot.slot)?.addLoaded(snapshot);
+  for (const states of shards.values()) states.markLoaded();
+}
+
+/** Like `loadShards`, from a cache that has the shards' objects. Throws ServiceUnavailableError. */
+export async function loadShardsFromCache(
+  cache: ResourceCache,
+  shards: ReadonlyMap<number, OwnedStates>,
+  slotOf: (key: ObjectKey) => number,
+): Promise<void> {
+  await cache.fresh();
+  for (const entry of cache.list()) shards.get(slotOf(entry.key))?.addCached(entry);
   for (const states of shards.values()) states.markLoaded();
 }

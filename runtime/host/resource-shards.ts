@@ -11,9 +11,11 @@ import type { ShardServer } from '../shards/shard-server.js';
 import type { Placement } from '../shards/placement.js';
 import { ALL_SLOTS, SHARDS_GUARD } from '../shards/resharding.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
+import { namespaceRoutesOfShard } from '../snapshots/store-part.js';
 import { ParsedRing } from '../views/parsed-ring.js';
-import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
-import { loadShards, OwnedStates, type OwnedStatesDependencies } from './owned-states.js';
+import { namespaceShardRoutes, NO_ROUTES } from '../views/pod-routes.js';
+import type { CacheEntry, ResourceCache, ResourceCaches } from '../views/resource-cache.js';
+import { loadShards, loadShardsFromCache, OwnedStates, type OwnedStatesDependencies } from './owned-states.js';
 import type { ResourceHost } from './resource-host.js';
 
 export interface ResourceShardsDependencies {
@@ -31,11 +33,16 @@ export interface ResourceShardsDependencies {
 export class ResourceShards implements ShardServer {
   readonly isReshardable = true;
   readonly #states: OwnedStatesDependencies;
-  readonly #sharing = new WeakSet<ResourceCache>();
 
   constructor(private readonly dependencies: ResourceShardsDependencies) {
     const parsed = new ParsedRing(limits.parsedObjectsMax, dependencies.clock);
-    this.#states = { store: dependencies.store, parsed, view: (type) => this.#view(type) };
+    const { store, caches } = dependencies;
+    this.#states = { store, parsed, view: (type) => caches?.loaded(type) };
+    for (const type of this.types) {
+      const cache = caches?.loaded(type);
+      if (cache) this.#shareEntriesOf(cache);
+    }
+    caches?.onLoad((cache) => this.#shareEntriesOf(cache));
     dependencies.kinds.onChange((type) => this.#updateDefinition(type));
   }
 
@@ -90,7 +97,9 @@ export class ResourceShards implements ShardServer {
     slotOf: ((key: string) => number) | undefined,
   ): Promise<void> {
     try {
-      await loadShards(type, loading, this.dependencies.store, slotOf);
+      const isByNamespace = this.dependencies.placement.layout?.isByNamespace(type);
+      if (slotOf && isByNamespace) await this.#loadNamespaces(type, loading, slotOf);
+      else await loadShards(type, loading, this.dependencies.store, slotOf);
     } catch (error) {
       this.dependencies.logger.warn(
         { type, error: (error as Error).message },
@@ -100,17 +109,48 @@ export class ResourceShards implements ShardServer {
     }
   }
 
-  /** Returns the type's cache if it is loaded. From the first call on, the actors' states share its entries. */
-  #view(type: string): ResourceCache | undefined {
-    const view = this.dependencies.caches?.loaded(type);
-    if (view && !this.#sharing.has(view)) {
-      this.#sharing.add(view);
-      view.subscribe((changes) => {
-        for (const { key, entry, kind } of changes)
-          if (entry && kind !== 'deleted') this.#statesOf(type, key)?.share(entry);
-      });
+  async #loadNamespaces(
+    type: string,
+    loading: ReadonlyMap<number, OwnedStates>,
+    slotOf: (key: string) => number,
+  ): Promise<void> {
+    const count = this.dependencies.placement.slotsOf(type);
+    if (await this.#loadThroughCache(type, loading, slotOf)) return;
+    const namespaceRoutes = [...loading.keys()].flatMap((slot) => namespaceRoutesOfShard(slot, count));
+    await loadShards(type, loading, this.dependencies.store, slotOf, { namespaceRoutes });
+  }
+
+  /**
+   * This host's controllers are about to load the same objects into the cache, so they are read only once. Returns false
+   * if they are not, or if the cache fails. A damaged object must not keep its shard from serving the others.
+   */
+  async #loadThroughCache(
+    type: string,
+    loading: ReadonlyMap<number, OwnedStates>,
+    slotOf: (key: string) => number,
+  ): Promise<boolean> {
+    const { caches, placement } = this.dependencies;
+    if (!caches?.isRouted?.(type) || placement.layout?.controllerShards === 1) return false;
+    const count = placement.slotsOf(type);
+    const routes = [...loading.keys()].reduce((all, slot) => all | namespaceShardRoutes(slot, count), NO_ROUTES);
+    const { cache, release } = caches.borrow(type, routes);
+    try {
+      await loadShardsFromCache(await cache, loading, slotOf);
+      return true;
+    } catch {
+      return false;
+    } finally {
+      release();
     }
-    return view;
+  }
+
+  /** Makes the actors' states use the cache's entries, so that each object is kept only once. */
+  #shareEntriesOf(cache: ResourceCache): void {
+    const share = (entry: CacheEntry): void => this.#statesOf(cache.type, entry.key)?.share(entry);
+    for (const entry of cache.list()) share(entry);
+    cache.subscribe((changes) => {
+      for (const { entry, kind } of changes) if (entry && kind !== 'deleted') share(entry);
+    });
   }
 
   #statesOf(type: string, key: string): OwnedStates | undefined {

@@ -17,6 +17,7 @@ import type { ActorHost } from './actor-host.js';
 import type { ControllerHost } from './controller-host.js';
 import type { GroupCommit } from './group-commit.js';
 import { HeadPublisher } from './head-publisher.js';
+import { IndexKeeper } from './index-keeper.js';
 import type { Markers } from './markers.js';
 import type { ResourceHost } from './resource-host.js';
 import { ResourceShards } from './resource-shards.js';
@@ -78,13 +79,15 @@ export async function startHost(dependencies: StartHostDependencies): Promise<Ru
     ownedTypes,
     onGenerationBumpNeeded: () => claims.requestGenerationBump(),
   });
+  const namespacedTypes = () => ownedTypes().filter((type) => kinds.byType(type)?.namespaced);
+  const indexes = new IndexKeeper({ store, membership, clock, logger, ownedTypes: namespacedTypes });
   claims.onServed((type, slots) => {
     if (slots.includes(0) && resourceShards.types.includes(type)) void heads.publishNow([type]);
   });
   await membership.start();
-  for (const component of [claims, heads, markers]) component.start();
+  for (const component of [claims, heads, markers, indexes]) component.start();
   const leave = async () => {
-    for (const component of [heads, markers]) component.stop();
+    for (const component of [heads, markers, indexes]) component.stop();
     await claims.leave();
     for (const component of [actors, controllers]) component.stop();
     await membership.stop();

@@ -193,7 +193,8 @@ export class HostMembership {
     this.#announced.set(message.host, { ...message, atMs });
     this.#peers.set(message.host, message);
     this.seenGeneration = Math.max(this.seenGeneration, message.storeGeneration);
-    if (!message.isLeaving) this.#seenMs.set(message.host, atMs);
+    if (message.isLeaving) this.#seenMs.delete(message.host);
+    else this.#seenMs.set(message.host, atMs);
   }
 
   async #tick(): Promise<void> {
@@ -348,7 +349,7 @@ export class HostMembership {
     const nowMs = this.dependencies.clock.monotonic();
     this.#incarnations = incarnations;
     this.#liveHosts = new Set(incarnations.map(hostOf));
-    for (const host of this.#liveHosts) this.#seenMs.set(host, nowMs);
+    for (const host of this.eligibleHosts()) this.#seenMs.set(host, nowMs);
     // Expire old announcements. Otherwise a host that left and came back could stay marked as leaving forever.
     for (const [host, { atMs }] of this.#announced) if (nowMs - atMs > limits.leaseTtlMs) this.#announced.delete(host);
     for (const [host, { incarnation }] of this.#peers)
@@ -369,6 +370,7 @@ export class HostMembership {
       controllerShards: this.controllerShards,
       kubernetesMinor: KUBERNETES_MINOR,
       hasSplitShards: this.hasSplitShards,
+      updatesIndexes: true,
       podRoutes: this.routes['pods'],
       routes: this.routes,
     };

@@ -257,11 +257,13 @@ export class ShardClaims {
     const owners = await Promise.all(slots.map((slot) => this.#ownerOf(type, slot)));
     const seen = new Map<number, OwnerToken | undefined>();
     const moving: ShardName[] = [];
+    const recentHosts = membership.recentHosts();
     slots.forEach((slot, i) => {
       const owner = owners[i];
       if (!owner) return;
-      if (!isFree(owner, incarnation)) moving.push({ type, slot });
-      else if (this.#mayClaim(type, slot, owner)) seen.set(slot, owner.token);
+      if (isFree(owner, incarnation)) {
+        if (this.#mayClaim(type, slot, owner)) seen.set(slot, owner.token);
+      } else if (!this.#staysForNow({ type, slot }, owner, recentHosts)) moving.push({ type, slot });
     });
     if (seen.size === 0 || membership.incarnation !== incarnation || !membership.mayAct()) return moving;
     const granted = await store.claim(type, [...seen.keys()], incarnation, seen, membership.seenGeneration);
@@ -273,6 +275,16 @@ export class ShardClaims {
     // If the incarnation changed meanwhile, its lease is gone and any host may replace these tokens.
     if (membership.incarnation === incarnation && granted.size > 0) await this.#open(type, granted);
     return moving;
+  }
+
+  /**
+   * For a minute after a host's death, the survivors keep the shards that they would have if it came back. Evening out
+   * their shares would delay the takeover, and be in vain if the host is only restarting.
+   */
+  #staysForNow({ type, slot }: ShardName, { token }: RecordedOwner, recentHosts: readonly string[]): boolean {
+    const { membership, placement } = this.dependencies;
+    const owner = token && hostOf(token.incarnation);
+    return owner !== membership.host && owner === placement.hostOf(recentHosts, type, slot);
   }
 
   /**

@@ -23,6 +23,7 @@ import {
 } from './snapshot-store.js';
 import { type BatchOutcome, NO_FAULTS, type StoreFaults } from './store-faults.js';
 import { STORE_LIMITS, type StoreLimits } from './store-limits.js';
+import { mayContain, type StorePart } from './store-part.js';
 import { type Accepted, type Decision, TypeLedger } from './type-ledger.js';
 
 export interface MemoryStoreOptions {
@@ -237,7 +238,7 @@ export class MemoryStore implements SnapshotStore {
     };
   }
 
-  async *load(type: StoreType, slots?: readonly number[]): AsyncIterable<readonly StoredSnapshot[]> {
+  async *load(type: StoreType, slots?: readonly number[], part?: StorePart): AsyncIterable<readonly StoredSnapshot[]> {
     await this.#read();
     const wanted = slots && new Set(slots);
     const keys = [...(this.#durable.get(type)?.snapshots.keys() ?? [])];
@@ -246,6 +247,7 @@ export class MemoryStore implements SnapshotStore {
     for (const key of keys) {
       const snapshot = this.#durable.get(type)?.snapshots.get(key);
       if (!snapshot || (wanted && !wanted.has(snapshot.slot))) continue;
+      if (part && !mayContain(part, key, snapshot.bytes)) continue;
       page.push(snapshot);
       bytes += snapshot.bytes.byteLength;
       if (page.length < this.#limits.pageEntriesMax && bytes < this.#limits.pageBytesMax) continue;

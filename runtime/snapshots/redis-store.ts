@@ -16,6 +16,7 @@ import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './redi
 import { OwnerReads } from './redis/owner-reads.js';
 import { READ_ASKS, READ_LOG, READ_PAST } from './redis/read-scripts.js';
 import { ADD_TYPE, PUT_RECORD_IF_ABSENT, PUT_RECORD } from './redis/record-scripts.js';
+import { buildIndex, type IndexBuild, IndexReader, NoIndexError } from './redis/redis-index.js';
 import { BUCKETS, bucketKey, clusterTag, typeTag } from './redis/redis-keys.js';
 import type { LinkEvent, RedisLink } from './redis/redis-link.js';
 import { RedisLinks } from './redis/redis-links.js';
@@ -54,6 +55,7 @@ import {
   type StoreType,
 } from './snapshot-store.js';
 import { STORE_LIMITS, type StoreLimits } from './store-limits.js';
+import type { IndexedCounts, StorePart } from './store-part.js';
 import { assertWithinLimits } from './type-ledger.js';
 
 export type { RedisStoreOptions } from './redis/redis-open.js';
@@ -293,7 +295,31 @@ export class RedisStore implements SnapshotStore {
     return new Map(await found);
   }
 
-  async *load(type: StoreType, slots?: readonly number[]): AsyncIterable<readonly StoredSnapshot[]> {
+  async *load(type: StoreType, slots?: readonly number[], part?: StorePart): AsyncIterable<readonly StoredSnapshot[]> {
+    if (!part || slots) return yield* this.#scan(type, slots);
+    try {
+      yield* (await this.#indexOf(type)).load(part);
+    } catch (error) {
+      if (!(error instanceof NoIndexError)) throw error;
+      yield* this.#scan(type);
+    }
+  }
+
+  async ensureIndex(type: StoreType): Promise<void> {
+    if (await this.countIndexed(type, '', 0)) return;
+    const write: IndexBuild['write'] = (script, args) => this.#write(script, this.#tag(type), args);
+    await buildIndex({ type, scan: () => this.#scan(type), write });
+  }
+
+  async countIndexed(type: StoreType, namespace: string, countMax: number): Promise<IndexedCounts | undefined> {
+    return (await this.#indexOf(type)).count(namespace, countMax);
+  }
+
+  async #indexOf(type: StoreType): Promise<IndexReader> {
+    return new IndexReader(await this.#links.reader(), this.#tag(type), this.#limits);
+  }
+
+  async *#scan(type: StoreType, slots?: readonly number[]): AsyncIterable<readonly StoredSnapshot[]> {
     const tag = this.#tag(type);
     const wanted = slots && new Set(slots);
     const buckets = wanted ? await this.#bucketsOf(type, tag, wanted) : ALL_BUCKETS;

@@ -4,6 +4,7 @@
  * check-only entries, request deduplication, unknown outcomes and store generations.
  */
 import type { Guard } from '../../schemas/messages/resource.js';
+import type { IndexedCounts, StorePart } from './store-part.js';
 
 /**
  * A type's name in the store, such as `pods` or `deployments.apps`. Each type has contiguous revisions, starting with a
@@ -267,8 +268,18 @@ export interface SnapshotStore {
 
   /**
    * Yields the objects in pages of bounded size, in no particular order. A paused consumer holds no transaction open.
+   * With `part`, it may leave out the objects that are not in it, and may yield an object twice.
    */
-  load(type: StoreType, slots?: readonly number[]): AsyncIterable<readonly StoredSnapshot[]>;
+  load(type: StoreType, slots?: readonly number[], part?: StorePart): AsyncIterable<readonly StoredSnapshot[]>;
+
+  /**
+   * Builds the index through which `load` reads a part of a namespaced type, unless it is complete. It may return
+   * without one if the store has changed meanwhile. Absent in a store that needs none.
+   */
+  ensureIndex?(type: StoreType): Promise<void>;
+
+  /** Counts at most `countMax` objects of the namespace. Returns undefined while the type has no complete index. */
+  countIndexed?(type: StoreType, namespace: string, countMax: number): Promise<IndexedCounts | undefined>;
 
   get(type: StoreType, key: string): Promise<StoredSnapshot | undefined>;
 

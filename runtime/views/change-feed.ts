@@ -33,9 +33,6 @@ export interface ChangeFeedDependencies {
   readonly generationFloor: (type: string) => number;
 }
 
-/** Runs between a cache's last read and its new load. Returns what undoes it if that load fails. */
-export type PrepareReload = () => () => void;
-
 const freshTriesMax = 3;
 
 export class ChangeFeed {
@@ -73,15 +70,11 @@ export class ChangeFeed {
 
   /**
    * Loads the cache, buffering the changes that arrive meanwhile. Throws ServiceUnavailableError, including when the
-   * store is unavailable. Call it again to reload.
+   * store is unavailable.
    */
-  async start(prepare?: PrepareReload): Promise<void> {
-    while (this.#work) await this.#work.catch(() => {});
-    if (this.#isStopped) throw this.#behindError();
-    const undo = prepare?.();
-    this.#buffer.clear();
+  async start(): Promise<void> {
     // Catch-ups wait for this load. If two loads ran concurrently, the older one could finish last.
-    this.#work = this.#load(undo).finally(() => {
+    this.#work = this.#load().finally(() => {
       this.#work = undefined;
     });
     try {
@@ -92,6 +85,18 @@ export class ChangeFeed {
     } finally {
       if (this.#syncedGeneration >= 0) this.#drain();
     }
+  }
+
+  /**
+   * Calls `change`, which alters the routes of this feed, at a moment when the store is not being read. The buffered
+   * changes were filtered for the earlier routes, so they are read again. Throws ServiceUnavailableError after `stop`.
+   */
+  async refilter(change: () => void): Promise<void> {
+    while (this.#work) await this.#work.catch(() => {});
+    if (this.#isStopped) throw this.#behindError();
+    change();
+    this.#buffer.clear(); // The next drain finds the gap.
+    this.#drain();
   }
 
   stop(): void {
@@ -351,15 +356,11 @@ export class ChangeFeed {
     return newest ?? { runId: '', storeGeneration: 0, revision: 0 };
   }
 
-  async #load(undo?: () => void): Promise<void> {
+  async #load(): Promise<void> {
     this.#isLoading = true;
     this.#acceptFloor();
     try {
       await this.cache.load(this.#seenGeneration);
-    } catch (error) {
-      undo?.();
-      if (undo) this.#buffer.clear(); // Its changes were filtered for the new load.
-      throw error;
     } finally {
       this.#isLoading = false;
     }

@@ -11,13 +11,14 @@ import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
-import { ChangeFeed, type PrepareReload, type ChangeFeedDependencies } from './change-feed.js';
+import { ChangeFeed, type ChangeFeedDependencies } from './change-feed.js';
 import { DirectReads } from './direct-reads.js';
 import type { Freshness } from './freshness.js';
 import { decodeChangesMessage, decodeMetadataMessage, type FeedStore, reduceToMetadata } from './metadata-feed.js';
 import { NewestReader } from './newest-reader.js';
 import { retryWhileUnavailable } from './retry-while-unavailable.js';
-import type { RoutedType } from './routed-type.js';
+import { dropOtherRoutes, RouteLoad } from './route-changes.js';
+import type { RoutedFeed, RoutedType } from './routed-type.js';
 import { routeReads } from './routed-store.js';
 import type { Committed, TypeCache } from './type-cache.js';
 
@@ -55,7 +56,7 @@ export class ChangeFeeds implements Freshness {
 
   /** Creates feeds that deliver only the current routes of the types in `routed`. */
   static withRoutes(ports: FeedPorts, routed: ReadonlyMap<string, RoutedType>): ChangeFeeds {
-    return new ChangeFeeds({ ...ports, store: routeReads(ports.store, routed) }, OBJECTS, routed);
+    return new ChangeFeeds({ ...ports, store: routeReads(ports.store, routed) }, OBJECTS, routed, ports.store);
   }
 
   constructor(
@@ -63,6 +64,7 @@ export class ChangeFeeds implements Freshness {
     private readonly channel = OBJECTS,
     /** The types of which this process follows only the routes that it needs. */
     readonly routed?: ReadonlyMap<string, RoutedType>,
+    readonly unroutedStore = ports.store,
   ) {
     const { store, clock, random, turn, logger } = ports;
     this.store = store;
@@ -117,12 +119,15 @@ export class ChangeFeeds implements Freshness {
     this.#feeds.get(type)?.offer(storeGeneration, routed?.mask(commits) ?? commits);
   }
 
-  /** See ChangeFeed.start. */
-  reload(type: string, prepare: PrepareReload): Promise<void> {
+  /** Returns what changes the routes of a type's cache. Throws ServiceUnavailableError if the type is not followed. */
+  routedFeed(type: string): RoutedFeed {
     const feed = this.#feeds.get(type);
-    return (
-      feed?.start(prepare) ?? Promise.reject(new ServiceUnavailableError(`this process no longer follows ${type}`))
-    );
+    if (!feed) throw new ServiceUnavailableError(`this process no longer follows ${type}`);
+    return {
+      refilter: (change) => feed.refilter(change),
+      dropOthers: (current) => dropOtherRoutes(feed.cache, current, this.ports.turn),
+      load: (routes) => new RouteLoad(feed, this.unroutedStore, routes).run(),
+    };
   }
 
   isFollowing(type: string): boolean {

@@ -78,7 +78,7 @@ export function decodeChangesMessage(message: unknown): readonly [number, Commit
   return [storeGeneration, commits];
 }
 
-export type FeedStore = StoreReads & Pick<SnapshotStore, 'get'>;
+export type FeedStore = StoreReads & Pick<SnapshotStore, 'get' | 'countIndexed'>;
 
 /** The store as the metadata caches read it: loads and log reads return stubs. */
 export function reduceToMetadata(store: FeedStore): FeedStore {

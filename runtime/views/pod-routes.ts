@@ -3,8 +3,15 @@
  * pod never leaves a route, because neither can change. The owners of pods are on the routes of their namespaces.
  */
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import { namespaceShard, slotOf, slotsOf } from '../snapshots/slots.js';
+import { slotsOf } from '../snapshots/slots.js';
 import type { Selectables } from '../snapshots/snapshot-store.js';
+import {
+  NAMESPACE_ROUTES,
+  namespaceRouteOf,
+  namespaceRoutesOfShard,
+  nodeRouteOf,
+  type StorePart,
+} from '../snapshots/store-part.js';
 import { encodeSummary } from '../../schemas/messages/pod-summary.js';
 
 /** A set of routes as a bit mask: 64 for namespaces, one for each shard of node links, then `SUMMARIES`. */
@@ -21,10 +28,10 @@ export const ROUTED_TYPES: readonly string[] = [
 export const NO_ROUTES: Routes = 0n;
 export const ALL_ROUTES: Routes = -1n;
 
-const NAMESPACE_ROUTES = 64;
+const NODE_ROUTES = slotsOf('node-link');
 const EVERY_NAMESPACE: Routes = (1n << BigInt(NAMESPACE_ROUTES)) - 1n;
 /** The summaries of all pods that are on none of the other routes. */
-export const SUMMARIES: Routes = 1n << BigInt(NAMESPACE_ROUTES + slotsOf('node-link'));
+export const SUMMARIES: Routes = 1n << BigInt(NAMESPACE_ROUTES + NODE_ROUTES);
 const NODE_NAME = '"nodeName":"';
 
 export const covers = (routes: Routes, wanted: Routes): boolean => (routes & wanted) === wanted;
@@ -32,15 +39,20 @@ export const covers = (routes: Routes, wanted: Routes): boolean => (routes & wan
 /** The routes of all namespaces carry every pod. */
 export const normalize = (routes: Routes): Routes => (covers(routes, EVERY_NAMESPACE) ? ALL_ROUTES : routes);
 
-export const namespaceRoute = (namespace: string): Routes => 1n << BigInt(namespaceShard(namespace, NAMESPACE_ROUTES));
+export const namespaceRoute = (namespace: string): Routes => 1n << BigInt(namespaceRouteOf(namespace));
 
-export const nodeRoute = (node: string): Routes => 1n << BigInt(NAMESPACE_ROUTES + slotOf('node-link', node));
+export const nodeRoute = (node: string): Routes => 1n << BigInt(NAMESPACE_ROUTES + nodeRouteOf(node));
 
 /** Returns the routes of the namespaces in one of `count` shards. */
-export function namespaceShardRoutes(slot: number, count: number): Routes {
-  let routes = NO_ROUTES;
-  for (let route = slot; route < NAMESPACE_ROUTES; route += count) routes |= 1n << BigInt(route);
-  return routes;
+export const namespaceShardRoutes = (slot: number, count: number): Routes =>
+  namespaceRoutesOfShard(slot, count).reduce((routes, route) => routes | (1n << BigInt(route)), NO_ROUTES);
+
+/** Returns the part of the store that has the objects on these routes. Summaries are made from all pods. */
+export function partOf(routes: Routes): StorePart {
+  const wanted = covers(routes, SUMMARIES) ? EVERY_NAMESPACE : routes;
+  const among = (first: number, count: number): number[] =>
+    [...Array(count).keys()].filter((route) => covers(wanted, 1n << BigInt(first + route)));
+  return { namespaceRoutes: among(0, NAMESPACE_ROUTES), nodeRoutes: among(NAMESPACE_ROUTES, NODE_ROUTES) };
 }
 
 /** A stored pod or a change to one. A marker has no key. */

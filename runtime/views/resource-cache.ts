@@ -7,6 +7,7 @@ import type { KubeObject, ObjectKey, OwnershipInfo } from '../../schemas/meta/ob
 import type { ChangeEvent } from './change.js';
 import type { VersionConverter } from './converted-cache.js';
 import type { Position } from './lineage.js';
+import type { NamespaceQuery } from './namespace-lists.js';
 import type { Routes } from './pod-routes.js';
 
 /** One state of an object. Entries are immutable; a change creates a new one. */
@@ -108,7 +109,7 @@ export interface ResourceCache {
 
 /**
  * `isReload` is true if the type was reloaded, because the store lost recent commits or the change log was trimmed too
- * far. `changes` is then an unordered diff: enough to update derived state, but not the actual history.
+ * far, and if the routes of the cache have changed. `changes` is then an unordered diff: enough to update derived state, but not the actual history.
  */
 export type ChangeListener = (changes: readonly ChangeEvent[], isReload?: boolean) => void;
 
@@ -129,10 +130,17 @@ export interface ResourceCaches {
   isRouted?(type: string): boolean;
   /** Returns the cache for one list or watch. It is released if the type keeps changing and nobody reads it. */
   forList(type: string): ResourceCache | Promise<ResourceCache>;
+  /**
+   * Returns the objects of one namespace as of now, or as of a continued list, if reading them alone is cheaper than
+   * loading the type. Returns undefined at once if the type is loaded.
+   */
+  forNamespace(type: string, query: NamespaceQuery): Promise<ResourceCache | undefined> | undefined;
   /** Like `forList`, for one object. Returns undefined if reading that object alone is cheaper or quicker. */
   forGet(type: string): ResourceCache | Promise<ResourceCache> | undefined;
   /** Keeps a cache from `forList` until the returned function is called. */
   hold(cache: ResourceCache): () => void;
+  /** Calls `listener` with each cache that has been loaded. */
+  onLoad(listener: (cache: ResourceCache) => void): void;
   /** Calls `listener` with each cache that is released, and so no longer updated. */
   onRelease(listener: (cache: ResourceCache) => void): void;
   /** A consistent read of one object that needs no cache. Throws ServiceUnavailableError. */

@@ -1,6 +1,6 @@
 /** The store as a host's caches read it: loads and log reads of routed types return only the current routes. */
 import type { FeedStore } from './metadata-feed.js';
-import { ALL_ROUTES, limitToRoutes } from './pod-routes.js';
+import { ALL_ROUTES, covers, limitToRoutes, partOf, SUMMARIES } from './pod-routes.js';
 import type { RoutedType } from './routed-type.js';
 
 export function routeReads(store: FeedStore, routed: ReadonlyMap<string, RoutedType>): FeedStore {
@@ -11,7 +11,7 @@ export function routeReads(store: FeedStore, routed: ReadonlyMap<string, RoutedT
     readPast: (...parameters) => store.readPast(...parameters),
     async *load(type, slots) {
       const routes = routed.get(type)?.current ?? ALL_ROUTES;
-      for await (const page of store.load(type, slots))
+      for await (const page of store.load(type, slots, covers(routes, SUMMARIES) ? undefined : partOf(routes)))
         yield routes === ALL_ROUTES ? page : page.flatMap((snapshot) => limitToRoutes(routes, snapshot) ?? []);
     },
     async readLog(type, from, entriesMax) {

@@ -1,14 +1,13 @@
 /**
  * Limits a host's cache of one type to the routes that its readers hold (docs/concepts/protocol.md, Routes). A change on
  * another route reaches the cache as a marker, so revisions stay gapless and the ordinary change feed finds and repairs
- * gaps. When the routes change, the cache is reloaded.
+ * gaps. When the routes change, only the objects on the added ones are loaded (route-changes.ts).
  */
 import type { Bus, EventHandler, Subscription } from '../../bus/bus.js';
 import { changesSubject, routedSubject } from '../../bus/subjects.js';
 import type { ChangeEntry, ChangesMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ShardLayout } from '../shards/shard-layout.js';
-import type { PrepareReload } from './change-feed.js';
 import {
   ALL_ROUTES,
   covers,
@@ -30,10 +29,19 @@ export interface RoutedTypeDependencies {
   readonly type: string;
   /** Tells the other hosts which routes to send. Undefined if this host needs no routed messages. */
   readonly announce: (routes: Routes | undefined) => void;
-  /** A host without peers soon needs all routes, and would reload the type several times on the way. */
+  /** A host without peers soon needs all routes, and would load the type in several steps. */
   readonly isOnlyHost?: () => boolean;
-  /** Reloads the cache. */
-  readonly reload: (prepare: PrepareReload) => Promise<void>;
+  /** Returns the feed of the cache. Throws ServiceUnavailableError if there is none. */
+  readonly feed: () => RoutedFeed;
+}
+
+export interface RoutedFeed {
+  /** See ChangeFeed.refilter. */
+  refilter(change: () => void): Promise<void>;
+  /** Removes the objects that are on none of these routes. */
+  dropOthers(current: Routes): Promise<void>;
+  /** Adds the objects on the missing routes. Throws ServiceUnavailableError. */
+  load(routes: { readonly current: Routes; readonly missing: Routes }): Promise<void>;
 }
 
 /** How long routes stay after their last reader, which may only be restarting. */
@@ -44,11 +52,11 @@ export class RoutedType {
   readonly #holds = new Map<Routes, number>();
   /** The routes whose changes are applied to the cache. */
   #current = ALL_ROUTES;
-  /** The routes of which the cache has every object. Fewer than the current ones only during a reload. */
+  /** The routes of which the cache has every object. Fewer than the current ones during a load, and after a failed one. */
   #complete = ALL_ROUTES;
   #handler: EventHandler | undefined;
   #subscription: Subscription | undefined;
-  #reloading: Promise<void> | undefined;
+  #changing: Promise<void> | undefined;
   #narrowTimer: Timer | undefined;
 
   constructor(private readonly dependencies: RoutedTypeDependencies) {
@@ -80,7 +88,8 @@ export class RoutedType {
 
   /** Resolves when the loaded cache has every object of routes that are held. Throws ServiceUnavailableError. */
   async load(routes: Routes): Promise<void> {
-    while (!covers(this.#complete, routes) && this.#holds.has(routes)) await this.#reload();
+    while (!covers(this.#complete, routes) && this.#holds.has(routes))
+      await this.#change(() => normalize(this.#current | this.#wanted()));
   }
 
   /** Delivers the cache's changes as ChangesMessages. Call it right before the cache's first load. */
@@ -123,34 +132,34 @@ export class RoutedType {
     this.#narrowTimer ??= this.dependencies.clock.after(UNUSED_MS, () => {
       this.#narrowTimer = undefined;
       if (this.#wanted() !== this.#current)
-        this.#reload().catch(() => {}); // It is retried.
+        this.#change(() => this.#wanted()).catch(() => {}); // A reader that needs a route retries.
       else if (this.#needed() !== this.#current) this.#narrowLater();
     });
   }
 
-  #reload(): Promise<void> {
-    this.#reloading ??= this.#reloadNow().finally(() => {
-      this.#reloading = undefined;
+  /** One change runs at a time. A caller that finds one running must check its result. */
+  #change(choose: () => Routes): Promise<void> {
+    this.#changing ??= this.#changeNow(choose).finally(() => {
+      this.#changing = undefined;
       if (this.#needed() !== this.#current) this.#narrowLater();
     });
-    return this.#reloading;
+    return this.#changing;
   }
 
-  async #reloadNow(): Promise<void> {
+  async #changeNow(choose: () => Routes): Promise<void> {
     const handler = this.#handler;
-    await this.dependencies.reload(() => {
-      const before = this.#current;
-      this.#switchTo(this.#wanted());
+    const feed = this.dependencies.feed();
+    const before = this.#current;
+    await feed.refilter(() => {
+      this.#switchTo(choose());
       this.#complete &= this.#current;
-      // A failed reload leaves the objects of the previous routes in the cache, so they must stay up to date.
-      return () => {
-        if (this.#handler !== handler) return;
-        this.#switchTo(before);
-        this.#complete = before;
-      };
     });
-    if (this.#handler !== handler) return; // The cache was released meanwhile.
-    this.#complete = this.#current;
+    const current = this.#current;
+    const missing = current & ~this.#complete;
+    if (!covers(current, before)) await feed.dropOthers(current);
+    if (missing !== NO_ROUTES) await feed.load({ current, missing });
+    // The cache may have been released meanwhile.
+    if (this.#handler === handler) this.#complete = current;
   }
 
   #switchTo(routes: Routes): void {

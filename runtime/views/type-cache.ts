@@ -11,6 +11,7 @@ import {
   type GenerationRecord,
   type PastState,
   type Selectables,
+  type StoredSnapshot,
   StoreUnavailableError,
   type StoreReads,
 } from '../snapshots/snapshot-store.js';
@@ -48,6 +49,12 @@ export interface Committed {
   readonly object?: KubeObject | undefined;
   readonly uid?: string | undefined;
   readonly selectables?: Selectables | undefined;
+}
+
+/** An object to put into a cache, or to take out of it if there is no `state`, without a commit. */
+export interface Amendment {
+  readonly key: ObjectKey;
+  readonly state?: Omit<StoredSnapshot, 'slot'>;
 }
 
 export interface TypeCacheDependencies {
@@ -160,6 +167,20 @@ export class TypeCache implements ResourceCache {
     this.dependencies.pastLists.invalidate(this);
     this.#notify(changes, true);
     if (this.#waiting.size > 0) this.#wake();
+  }
+
+  /** Changes which objects a routed cache holds. Listeners receive the differences as after a reload. */
+  amend(amendments: readonly Amendment[]): void {
+    const { storeGeneration, revision } = this;
+    // Creating an entry may throw, and must not leave changes that no listener has seen.
+    const entries = amendments.map(({ state }) => state && this.#factory.fromSnapshot(state));
+    const changes = amendments.map(({ key }, i): ChangeEvent => {
+      const [previous, entry] = [this.#entries.get(key), entries[i]];
+      this.#replace(key, previous, entry);
+      const kind = !entry ? 'deleted' : previous ? 'modified' : 'added';
+      return { kind, storeGeneration, revision, key, entry: entry ?? previous, previous };
+    });
+    if (changes.length > 0) this.#notify(changes, true);
   }
 
   #differences({ entries, revision, storeGeneration }: LoadedType): ChangeEvent[] {
@@ -409,19 +430,21 @@ export class TypeCache implements ResourceCache {
 
   #put(commit: Committed, before: SlabEntry | undefined): SlabEntry {
     const entry = this.#factory.fromCommit(commit as CommittedState, before);
-    this.#entries.set(entry.key, entry);
-    this.#order.touch(entry.key);
-    this.#byNode?.move(entry.key, nodeOf(before), nodeOf(entry));
-    if (before) this.#factory.release(before);
+    this.#replace(entry.key, before, entry);
     return entry;
   }
 
   #delete(commit: Committed, before: SlabEntry | undefined): CacheEntry {
-    this.#entries.delete(commit.key!);
-    this.#order.touch(commit.key!);
-    this.#byNode?.move(commit.key!, nodeOf(before), undefined);
-    if (before) this.#factory.release(before);
+    this.#replace(commit.key!, before, undefined);
     return this.#factory.createDetached(commit as CommittedState);
+  }
+
+  #replace(key: ObjectKey, before: SlabEntry | undefined, after: SlabEntry | undefined): void {
+    if (after) this.#entries.set(key, after);
+    else this.#entries.delete(key);
+    this.#order.touch(key);
+    this.#byNode?.move(key, nodeOf(before), nodeOf(after));
+    if (before) this.#factory.release(before);
   }
 
   #wake(): void {

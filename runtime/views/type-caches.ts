@@ -16,6 +16,7 @@ import { SoleWriterFreshness } from './freshness.js';
 import { ConvertedCache, type VersionConverter } from './converted-cache.js';
 import { toStubDefinition } from './metadata-feed.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
+import { NamespaceLists, type NamespaceQuery } from './namespace-lists.js';
 import { PastLists } from './past-lists.js';
 import { retryWhileUnavailable } from './retry-while-unavailable.js';
 import { ALL_ROUTES } from './pod-routes.js';
@@ -55,6 +56,8 @@ export class TypeCaches implements ResourceCaches {
   /** By released type: how many more gets read the store before a cache is worth loading again. */
   readonly #directGetsLeft = new Map<string, number>();
   readonly #releaseListeners: ((cache: ResourceCache) => void)[] = [];
+  readonly #loadListeners: ((cache: ResourceCache) => void)[] = [];
+  readonly #namespaceLists: NamespaceLists | undefined;
   readonly #loaded = new Map<string, TypeCache>();
   /** By type, then by version. */
   readonly #converted = new Map<string, Map<string, ConvertedCache>>();
@@ -78,6 +81,14 @@ export class TypeCaches implements ResourceCaches {
       windowBytesMax: limits.windowBytesMax,
       windowBudget: new WindowBudget(clock),
     };
+    this.#namespaceLists =
+      options.feeds &&
+      new NamespaceLists({
+        store: options.feeds.unroutedStore,
+        clock,
+        generations: options.feeds.directReads,
+        cache: this.#cacheDependencies,
+      });
     const feeds = options.metadataFeeds;
     const stubsByType = (type: string) => toStubDefinition(kindByType(type));
     this.metadata =
@@ -122,6 +133,11 @@ export class TypeCaches implements ResourceCaches {
     return this.isRouted(type) ? this.of(type) : this.#openForRead(type, 'markRead');
   }
 
+  forNamespace(type: string, query: NamespaceQuery): Promise<TypeCache | undefined> | undefined {
+    const definition = this.kindByType(type);
+    return definition && !this.#loaded.has(type) ? this.#namespaceLists?.read(definition, query) : undefined;
+  }
+
   #openForRead(type: string, how: 'markRead' | 'markGet'): TypeCache | Promise<TypeCache> {
     const open = this.#open(type);
     const loaded = this.#loaded.get(type);
@@ -153,6 +169,10 @@ export class TypeCaches implements ResourceCaches {
       open.usage.markRead(cache);
       release();
     };
+  }
+
+  onLoad(listener: (cache: ResourceCache) => void): void {
+    this.#loadListeners.push(listener);
   }
 
   onRelease(listener: (cache: ResourceCache) => void): void {
@@ -275,6 +295,8 @@ export class TypeCaches implements ResourceCaches {
     if (!current || isDropped()) throw new UnservedTypeError(type);
     if (current !== definition) cache.redefine(current);
     this.#loaded.set(type, cache);
+    this.#namespaceLists?.reset(type);
+    for (const listener of this.#loadListeners) listener(cache);
     return cache;
   }
 }

@@ -30,6 +30,8 @@ export interface HostAnnouncement {
   readonly routes?: Readonly<Record<string, string | undefined>>;
   /** Whether the host no longer runs controllers in the shards that they shared before storage format 4. */
   readonly hasSplitShards?: boolean;
+  /** Whether the host's commits update the store's indexes. Absent from earlier releases. */
+  readonly updatesIndexes?: boolean;
 }
 
 /** A joining host asks the current owners to release the shards for which it ranks first. */

@@ -84,7 +84,7 @@ function routedFeeds(ports: FeedPorts, layout: ShardLayout, membership: HostMemb
         membership.announce();
       },
       isOnlyHost: () => membership.recentHosts().join() === membership.host,
-      reload: (prepare) => feeds.reload(type, prepare),
+      feed: () => feeds.routedFeed(type),
     });
   const feeds: ChangeFeeds = ChangeFeeds.withRoutes(ports, new Map(ROUTED_TYPES.map((type) => [type, route(type)])));
   return feeds;

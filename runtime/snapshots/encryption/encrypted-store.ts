@@ -77,8 +77,8 @@ function readOverrides(store: SnapshotStore, keys: KeySource): Overrides {
     scan: (type, visit) => store.scan?.(type, (snapshot) => visit(decrypt(type, snapshot))) ?? false,
     readWithNeighbours: (type, key) =>
       store.readWithNeighbours?.(type, key).map((snapshot) => decrypt(type, snapshot)) ?? [],
-    async *load(type, slots) {
-      for await (const page of store.load(type, slots)) yield page.map((snapshot) => decrypt(type, snapshot));
+    async *load(type, slots, part) {
+      for await (const page of store.load(type, slots, part)) yield page.map((snapshot) => decrypt(type, snapshot));
     },
     async get(type, key) {
       const found = await store.get(type, key);

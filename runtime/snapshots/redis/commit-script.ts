@@ -15,13 +15,14 @@
  * - then two for each put and delete: its key with its metadata, and its body
  *
  * An entry is [slot, token index, key or '', bucket, expected revision or -1, kind, guards as [name, value or false,
- * …]].
+ * …], the members of the index that it adds or removes].
  *
  * Returns [1] if a different run id is recorded, or else [0, generation, latest revision, log size, outcomes]. An
  * outcome is a revision (0 for a check), ['o'] not owner, ['g', guard index, value found or null] guard failed, ['c',
  * revision found] conflict, or ['f'] full.
  */
 import { ASKS_SINCE_FUNCTION } from './ask-retention.js';
+import { INDEX_STATE_FUNCTION } from './index-scripts.js';
 import { redisScript } from './redis-script.js';
 
 /**
@@ -82,6 +83,7 @@ const BODY = `
 ${NOW_FUNCTION}
 ${TRIM_FUNCTION}
 ${ASKS_SINCE_FUNCTION}
+${INDEX_STATE_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'gen', 'rev', 'first', 'bytes', 'mixed')
 local batch = cjson.decode(ARGV[9])
@@ -94,6 +96,20 @@ end
 if known[1] ~= ARGV[1] then return {1} end
 local tight = ARGV[2] == '1'
 local gen, rev, first, bytes = tonumber(known[2]), tonumber(known[3]), tonumber(known[4]), tonumber(known[5])
+
+local _, indexSize = indexState(tag, gen, rev)
+if indexSize then redis.call('ZSCORE', tag .. ':index', '') end
+local function updateIndex(entry, previous)
+  for i, member in ipairs(entry[8]) do
+    if entry[6] == 'put' then
+      local count = redis.call('ZADD', tag .. ':index', 0, member)
+      if i == 1 and previous == 0 then indexSize = indexSize + count end
+    else
+      local count = redis.call('ZREM', tag .. ':index', member)
+      if i == 1 then indexSize = indexSize - count end
+    end
+  end
+end
 
 local claims = {}
 local function owner(slot)
@@ -187,6 +203,7 @@ for i, entry in ipairs(entries) do
       else
         redis.call('HDEL', tag .. entry[4], key, '\\1' .. key)
       end
+      if indexSize then updateIndex(entry, head(entry)) end
       added = added + #note + #body
       written[key] = rev
     end
@@ -202,6 +219,7 @@ if rev >= start then
   first, bytes = trim(tag, first, rev, bytes + added, tonumber(ARGV[3]), tonumber(ARGV[4]), at - tonumber(ARGV[5]))
   redis.call('HSET', tag .. ':meta', 'rev', string.format('%.0f', rev), 'first', string.format('%.0f', first),
     'bytes', string.format('%.0f', bytes))
+  if indexSize then redis.call('HSET', tag .. ':index-state', 'at', position(gen, rev), 'size', indexSize) end
   if ARGV[8] == '1' and not known[6] then redis.call('HSET', tag .. ':meta', 'mixed', '1') end
 end
 return {0, gen, rev, bytes, outcomes}

@@ -25,7 +25,7 @@ local state = ARGV[4]
 if state == 'incoming' or state == 'gone' then
   local delete = redis.acl_check_cmd('UNLINK', meta) and 'UNLINK' or 'DEL'
   for bucket = 0, ${BUCKETS - 1} do redis.call(delete, tag .. ':s:' .. bucket) end
-  for _, key in ipairs({':log', ':batches', ':asks', ':guards', ':meta'}) do redis.call(delete, tag .. key) end
+  for _, key in ipairs({':log', ':batches', ':asks', ':guards', ':index', ':index-state', ':meta'}) do redis.call(delete, tag .. key) end
 elseif state == 'frozen' then
   voidClaims(tag)
 end

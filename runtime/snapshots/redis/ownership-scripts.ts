@@ -5,6 +5,7 @@
  * them.
  */
 import { LOG_HEADER, NOW_FUNCTION } from './commit-script.js';
+import { INDEX_STATE_FUNCTION } from './index-scripts.js';
 import { redisScript } from './redis-script.js';
 
 /** The run id of a type that is being moved, or has moved to another server (move-scripts.ts). */
@@ -143,6 +144,7 @@ export const BUMP_GENERATION = redisScript(
 ${NOW_FUNCTION}
 ${INIT_TYPE_FUNCTION}
 ${VOID_CLAIMS_FUNCTION}
+${INDEX_STATE_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'gen', 'rev')
 if known[1] == ARGV[1] or known[1] == '${CLOSED_RUN}' then return 0 end
@@ -153,6 +155,7 @@ if not known[1] then
 end
 local gen = math.max(math.max(tonumber(known[2]), seen) + 1, minutes())
 redis.call('HSET', tag .. ':meta', 'run', ARGV[1], 'gen', string.format('%.0f', gen))
+if indexState(tag, known[2], known[3]) then redis.call('HSET', tag .. ':index-state', 'at', position(gen, known[3])) end
 voidClaims(tag)
 for _, name in ipairs(redis.call('HKEYS', tag .. ':guards')) do
   if string.sub(name, 1, 5) == 'node/' or string.sub(name, 1, 11) == 'auctioneer/' then

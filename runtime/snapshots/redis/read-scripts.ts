@@ -51,6 +51,29 @@ return answer
 );
 
 /**
+ * KEYS[1]: the type's tag. ARGV: the page's limit on bytes, then each object's bucket and key. Returns [keys read, key,
+ * body, head, …], without the objects that do not exist.
+ */
+export const READ_OBJECTS = redisScript(
+  'read-objects',
+  'reads',
+  `${UNLESS_MOVED}
+local answer, bytesLeft = {0}, tonumber(ARGV[1])
+for i = 2, #ARGV, 2 do
+  if bytesLeft <= 0 then break end
+  local key = ARGV[i + 1]
+  local row = redis.call('HMGET', KEYS[1] .. ARGV[i], key, '\\1' .. key)
+  answer[1] = answer[1] + 1
+  if row[1] and row[2] then
+    answer[#answer + 1], answer[#answer + 2], answer[#answer + 3] = key, row[1], row[2]
+    bytesLeft = bytesLeft - #row[1]
+  end
+end
+return answer
+`,
+);
+
+/**
  * KEYS[1]: the type's tag. ARGV: the revision after which to read, the limits on entries and bytes (the last entry may
  * exceed the latter). Returns [1, oldest revision] if the log starts later, or else [0, latest revision, entry, …].
  */

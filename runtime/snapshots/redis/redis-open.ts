@@ -18,8 +18,9 @@ import {
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from './commit-script.js';
 import { connectionName } from './connection-names.js';
 import type { Durability } from './durability.js';
+import { BEGIN_INDEX, COUNT_INDEX, FILL_INDEX, READ_INDEX } from './index-scripts.js';
 import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './ownership-scripts.js';
-import { PAGE, READ_ASKS, READ_LOG, READ_PAST } from './read-scripts.js';
+import { PAGE, READ_ASKS, READ_LOG, READ_OBJECTS, READ_PAST } from './read-scripts.js';
 import { ADD_TYPE, PUT_RECORD_IF_ABSENT, PUT_RECORD } from './record-scripts.js';
 import { clusterTag } from './redis-keys.js';
 import { type RedisAccess, RedisLink } from './redis-link.js';
@@ -57,7 +58,7 @@ export interface OpenedRedis {
   readonly record: ClusterRecord;
 }
 
-const READ_SCRIPTS = [PAGE, READ_ASKS, READ_LOG, READ_PAST];
+const READ_SCRIPTS = [PAGE, READ_ASKS, READ_LOG, READ_PAST, READ_OBJECTS, READ_INDEX, COUNT_INDEX];
 const WRITE_SCRIPTS = [
   COMMIT,
   COMMIT_ABOVE_LIMIT,
@@ -71,6 +72,8 @@ const WRITE_SCRIPTS = [
   PUT_RECORD_IF_ABSENT,
   PUT_RECORD,
   CREATE_CLUSTER,
+  BEGIN_INDEX,
+  FILL_INDEX,
 ];
 
 /** The slot counts of ../slots.ts, in the form that the cluster records. */

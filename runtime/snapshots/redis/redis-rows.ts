@@ -13,6 +13,7 @@ import {
   type StoredSnapshot,
   type StoreType,
 } from '../snapshot-store.js';
+import { changedMembers } from './index-members.js';
 import { bucketKey } from './redis-keys.js';
 import { bufferOf } from '../../../schemas/meta/buffer-of.js';
 
@@ -51,8 +52,9 @@ export function encodeBatch(type: StoreType, entries: readonly CommitEntry[]): E
     anyAsk ||= isAsk;
     asks.push(isAsk ? [askId, slot, key] : 0);
     const flat = guards?.flatMap(({ name, value }) => [name, value ?? false]) ?? [];
+    const members = changedMembers(type, entry);
     const bucket = key === undefined ? '' : bucketKey(key);
-    return [slot, tokens.indexOf(entry.token), key ?? '', bucket, expected ?? -1, write.kind, flat];
+    return [slot, tokens.indexOf(entry.token), key ?? '', bucket, expected ?? -1, write.kind, flat, members];
   });
   return { mixed, args: [JSON.stringify([tokens.texts, rows]), anyAsk ? JSON.stringify(asks) : '', ...bodies] };
 }

@@ -17,6 +17,7 @@ import type {
   StoreType,
 } from '../snapshot-store.js';
 import { StoreUnavailableError, UnknownOutcomeError } from '../snapshot-store.js';
+import type { IndexedCounts } from '../store-part.js';
 import { MapFollower, type MapFollowerDependencies } from './map-follower.js';
 import { bumpOnServers } from './routed-bump.js';
 import { HOME } from './store-map.js';
@@ -158,6 +159,14 @@ export class RoutedStore implements SnapshotStore {
 
   async *load(...args: Parameters<SnapshotStore['load']>): AsyncIterable<readonly StoredSnapshot[]> {
     yield* this.#of(args[0]).load(...args);
+  }
+
+  async ensureIndex(type: StoreType): Promise<void> {
+    return this.#of(type).ensureIndex?.(type);
+  }
+
+  async countIndexed(type: StoreType, namespace: string, countMax: number): Promise<IndexedCounts | undefined> {
+    return this.#of(type).countIndexed?.(type, namespace, countMax);
   }
 
   async get(type: StoreType, key: string): Promise<StoredSnapshot | undefined> {

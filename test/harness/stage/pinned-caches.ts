@@ -10,6 +10,8 @@ export function pinnedCaches({ of, loaded }: Pick<ResourceCaches, 'of' | 'loaded
     forGet: open,
     borrow: (type) => ({ cache: of(type), release() {} }),
     hold: () => () => {},
+    forNamespace: () => undefined,
+    onLoad() {},
     onRelease() {},
     readFromStore: async (type, key) => (await of(type)).get(key),
     converted: ({ definition }) => of(definition.type),

@@ -94,11 +94,10 @@ export class FullWorld {
   }
 
   /** Lists the shards that are not served by their preferred host. */
-  async misplaced(): Promise<string[]> {
-    const { running } = [...this.hosts.values()][0]!;
+  async misplaced(names = [...this.hosts.keys()]): Promise<string[]> {
+    const { running } = this.hosts.get(names[0]!)!;
     const controllers = running?.controllers.types ?? [controllerType('none')];
     const placement = running?.placement ?? new Placement(new Map());
-    const names = [...this.hosts.keys()];
     const problems: string[] = [];
     for (const type of [...storedKinds.map((kind) => kind.type), ...actorTypes, ...controllers]) {
       for (let slot = 0; slot < placement.slotsOf(type); slot++) {

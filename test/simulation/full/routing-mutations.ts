@@ -63,10 +63,22 @@ export const routingMutations: readonly Mutation[] = [
     replace: 'changes',
   },
   {
-    name: 'a reload keeps the summary of a pod that is now needed whole',
-    module: 'runtime/views/type-load.js',
-    find: 'this.factory.isSameForm(known, snapshot.bytes)',
-    replace: 'true',
+    name: 'a load keeps the summary of a pod that is now needed whole',
+    module: 'runtime/views/route-changes.js',
+    find: 'state === snapshot ||',
+    replace: '',
+  },
+  {
+    name: 'the pods of dropped routes stay in the cache',
+    module: 'runtime/views/routed-type.js',
+    find: 'await feed.dropOthers(current);',
+    replace: ';',
+  },
+  {
+    name: 'a load leaves out the pods of added nodes',
+    module: 'runtime/views/pod-routes.js',
+    find: 'among(NAMESPACE_ROUTES, NODE_ROUTES)',
+    replace: '[]',
   },
   {
     name: 'a host accepts a summary of a pod that it needs whole',

@@ -134,7 +134,7 @@ export class Writer {
   }
 
   async #commit(name: string, write: CommitEntry['write']): Promise<number> {
-    const key = `default/${name}`;
+    const key = keyOfName(name);
     const found = await this.stage.store.get(TYPE, key);
     const entry: CommitEntry = {
       slot: this.slot,
@@ -244,7 +244,11 @@ export const receivedEvents = (sink: FakeSink): string[] =>
       : `${type} ${object.metadata.name ?? ''}@${object.metadata.resourceVersion}`,
   );
 
+/** A name may begin with its namespace and a slash. */
+const keyOfName = (name: string): string => (name.includes('/') ? name : `default/${name}`);
+
 export function aConfigMap(name: string, labels: Record<string, string> = {}): KubeObject {
-  const metadata = { name, namespace: 'default', uid: `uid-${name}`, labels };
+  const [namespace, ownName] = keyOfName(name).split('/');
+  const metadata = { name: ownName, namespace, uid: `uid-${name}`, labels };
   return { kind: 'ConfigMap', apiVersion: 'v1', metadata } as unknown as KubeObject;
 }

@@ -2,13 +2,14 @@ import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { routedSubject } from '../../../../bus/subjects.js';
 import { namespaceRoute, nodeRoute, SUMMARIES } from '../../../../runtime/views/pod-routes.js';
-import { RoutedType } from '../../../../runtime/views/routed-type.js';
+import { type RoutedFeed, RoutedType } from '../../../../runtime/views/routed-type.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
-test('a host keeps its routes when the reload that would narrow them fails, and tries again', async (t) => {
+const idleFeed: RoutedFeed = { refilter: async (change) => change(), dropOthers: async () => {}, load: async () => {} };
+
+function startRoutedPods(feed: Partial<RoutedFeed>) {
   const clock = new ManualClock();
   const announced: unknown[] = [];
-  let isStoreAvailable = false;
   const pods = new RoutedType({
     bus: new MemoryBus(),
     clock,
@@ -16,26 +17,45 @@ test('a host keeps its routes when the reload that would narrow them fails, and 
     host: 'host-1',
     type: 'pods',
     announce: (routes) => announced.push(routes),
-    async reload(prepare) {
-      const undo = prepare();
-      if (isStoreAvailable) return;
-      undo();
-      throw new Error('the store is unavailable');
-    },
+    feed: () => ({ ...idleFeed, ...feed }),
+  });
+  return { clock, announced, pods };
+}
+
+test('a host drops unused routes later, and reads nothing for that', async (t) => {
+  const kept: bigint[] = [];
+  const { clock, announced, pods } = startRoutedPods({
+    dropOthers: async (routes) => void kept.push(routes),
+    load: async () => t.fail(),
   });
   const [namespace, node] = [namespaceRoute('shop'), nodeRoute('node-1')];
   pods.hold(namespace);
   const release = pods.hold(node);
   pods.follow(() => {});
   release();
-
-  await clock.advance(10_000);
+  await clock.advance(9_000);
   t.is(pods.current, namespace | node);
-  t.deepEqual(announced, [namespace | node, namespace, namespace | node]);
+  await clock.advance(1_000);
+  t.deepEqual([announced, kept], [[namespace | node, namespace], [namespace]]);
+});
 
-  isStoreAvailable = true;
-  await clock.advance(10_000);
-  t.is(pods.current, namespace);
+test('a host loads only the routes that it lacks, and again after a failure', async (t) => {
+  const loaded: bigint[] = [];
+  const { pods } = startRoutedPods({
+    async load({ missing }) {
+      if (loaded.push(missing) === 1) throw new Error('the store is unavailable');
+    },
+  });
+  const [namespace, node] = [namespaceRoute('shop'), nodeRoute('node-1')];
+  pods.hold(namespace);
+  pods.follow(() => {});
+  pods.hold(node);
+  await t.throwsAsync(pods.load(node));
+  await pods.load(namespace);
+  t.deepEqual(loaded, [node]);
+  await pods.load(node);
+  await pods.load(node);
+  t.deepEqual(loaded, [node, node]);
 });
 
 test('a host ignores the summary of a pod that it needs whole, from a sender with its earlier routes', (t) => {
@@ -48,7 +68,7 @@ test('a host ignores the summary of a pod that it needs whole, from a sender wit
     host: 'host-1',
     type: 'pods',
     announce: () => {},
-    reload: async () => {},
+    feed: () => idleFeed,
   });
   pods.hold(SUMMARIES | namespaceRoute('shop'));
   const received: string[] = [];
@@ -61,7 +81,7 @@ test('a host ignores the summary of a pod that it needs whole, from a sender wit
 
 test('the only host loads all routes at once, and narrows them when it has a peer', async (t) => {
   const clock = new ManualClock();
-  let [isOnlyHost, reloads] = [true, 0];
+  let [isOnlyHost, changes] = [true, 0];
   const routed = new RoutedType({
     bus: { subscribe: () => ({ unsubscribe: () => {} }) },
     clock,
@@ -70,17 +90,17 @@ test('the only host loads all routes at once, and narrows them when it has a pee
     type: 'pods',
     announce: () => {},
     isOnlyHost: () => isOnlyHost,
-    reload: async (prepare) => {
-      reloads++;
-      prepare();
+    feed() {
+      changes++;
+      return idleFeed;
     },
   });
   routed.follow(() => {});
   routed.hold(1n);
   await routed.load(1n);
   await clock.advance(60_000);
-  t.is(reloads, 0);
+  t.is(changes, 0);
   isOnlyHost = false;
   await clock.advance(60_000);
-  t.deepEqual([reloads, routed.current], [1, 1n]);
+  t.deepEqual([changes, routed.current], [1, 1n]);
 });

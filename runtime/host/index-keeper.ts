@@ -1,0 +1,56 @@
+/** Builds the store's indexes that are missing, as after an upgrade, a restore or a move to another server. */
+import type { Clock, Timer } from '../process/clock.js';
+import type { Logger } from '../process/logger.js';
+import type { HostMembership } from '../shards/host-membership.js';
+import type { SnapshotStore } from '../snapshots/snapshot-store.js';
+
+export interface IndexKeeperDependencies {
+  readonly store: Pick<SnapshotStore, 'ensureIndex'>;
+  readonly membership: Pick<HostMembership, 'peers'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The namespaced types whose first shard this host owns. */
+  readonly ownedTypes: () => readonly string[];
+}
+
+/** By then a new host has heard from its peers. */
+const FIRST_CHECK_MS = 3_000;
+const CHECK_EVERY_MS = 15_000;
+
+export class IndexKeeper {
+  #timer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(private readonly dependencies: IndexKeeperDependencies) {}
+
+  start(): void {
+    if (this.dependencies.store.ensureIndex) this.#checkAfter(FIRST_CHECK_MS);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  #checkAfter(ms: number): void {
+    if (this.#isStopped) return;
+    this.#timer = this.dependencies.clock.after(ms, () => {
+      void this.#check().then(() => this.#checkAfter(CHECK_EVERY_MS));
+    });
+  }
+
+  async #check(): Promise<void> {
+    const { store, logger, ownedTypes } = this.dependencies;
+    for (const type of ownedTypes()) {
+      if (this.#isStopped || this.#hasEarlierPeer()) return;
+      await store.ensureIndex?.(type).catch(({ message }: Error) => {
+        logger.debug({ type, error: message }, 'failed to build an index; retrying');
+      });
+    }
+  }
+
+  /** The next commit of such a host would invalidate the index. */
+  #hasEarlierPeer(): boolean {
+    return [...this.dependencies.membership.peers()].some(({ updatesIndexes }) => !updatesIndexes);
+  }
+}
