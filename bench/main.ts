@@ -34,6 +34,8 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   overload: async () => (await import('./benchmarks/overload.js')).overload,
   neighbour: async () => (await import('./benchmarks/neighbour.js')).neighbour,
   'scale-out': async () => (await import('./benchmarks/scale-out.js')).scaleOut,
+  takeover: async () => (await import('./benchmarks/takeover.js')).takeover,
+  'host-memory': async () => (await import('./benchmarks/host-memory.js')).hostMemory,
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
   'node-failure': async () => (await import('./benchmarks/node-failure.js')).nodeFailure,
   federation: async () => (await import('./benchmarks/federation.js')).federation,
@@ -48,10 +50,12 @@ const optional = new Set([
   'dashboard',
   'distributed',
   'federation',
+  'host-memory',
   'node-failure',
   'rehearsal',
   'runtimes',
   'scale-out',
+  'takeover',
 ]);
 
 interface Options {

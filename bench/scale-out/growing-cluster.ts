@@ -11,6 +11,10 @@ import type { SpreadResult, SpreadRun } from '../load/spread-creates.js';
 
 /** New hosts claim nothing for 2 s, and then take over their shards in groups. */
 const REBALANCE_MS = 8_000;
+/** Hosts keep the routes of the shards that they have handed over for this long. */
+const UNUSED_ROUTES_MS = 10_000;
+/** The writer of Events pauses for at most 5 s. */
+const EVENTS_QUIET_MS = 6_000;
 
 export class GrowingCluster {
   readonly gateways: RoleProcess[];
@@ -24,11 +28,11 @@ export class GrowingCluster {
   }
 
   /** Starts one host, one gateway and one agent process with that many simulated nodes. */
-  static async start(nodes = 1): Promise<GrowingCluster> {
+  static async start(nodes = 1, moreNodeFlags: readonly string[] = []): Promise<GrowingCluster> {
     const monitorPort = await freePort();
     const natsConfig = `http: "127.0.0.1:${monitorPort}"`;
     // bootstrap.cjs starts the benchmark with the same Node.js flags as a server.
-    const { execArgv } = process;
+    const execArgv = [...process.execArgv, ...moreNodeFlags];
     return new GrowingCluster(await ClusterProcesses.start({ hosts: 1, nodes, natsConfig, execArgv }), monitorPort);
   }
 
@@ -56,6 +60,13 @@ export class GrowingCluster {
     if (isRebalancing) await pause(REBALANCE_MS);
   }
 
+  /** Starts a killed host again, and waits until it has its shards back. */
+  async restartHost(host: RoleProcess): Promise<void> {
+    host.start();
+    await host.prints(/ ready after/);
+    await pause(REBALANCE_MS + UNUSED_ROUTES_MS);
+  }
+
   create(run: Omit<SpreadRun, 'targets'>, targets = this.targets): Promise<SpreadResult> {
     return this.load.ask<SpreadResult>({ ...run, targets } satisfies SpreadRun);
   }
@@ -71,6 +82,19 @@ export class GrowingCluster {
   /** Read from Redis, because a list would make the gateway follow all Events. */
   async commitsOfEvents(): Promise<number> {
     return Number(await this.processes.redis.control.hget('{troupe//events}:meta', 'rev'));
+  }
+
+  async untilEventsWritten(): Promise<void> {
+    for (let before = -1, now = await this.commitsOfEvents(); now !== before; now = await this.commitsOfEvents()) {
+      before = now;
+      await pause(EVENTS_QUIET_MS);
+    }
+  }
+
+  /** What Redis and NATS have sent together. */
+  async bytesSent(): Promise<number> {
+    const stats = await this.processes.redis.control.info('stats');
+    return Number(/total_net_output_bytes:(\d+)/.exec(stats)![1]) + (await this.counters()).bytes;
   }
 
   get lostLeases(): number {

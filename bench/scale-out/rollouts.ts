@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Deployment } from '../../schemas/meta/object.js';
 import { deployment } from '../benchmarks/rollout.js';
 import { cpuMs } from '../harness/process-facts.js';
-import { type Figure, ms } from '../harness/report.js';
+import type { Figure } from '../harness/report.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf, post, remove } from '../load/request.js';
 import { type Round, runConfined } from './confined-rounds.js';
@@ -22,14 +22,11 @@ const PODS = DEPLOYMENTS * REPLICAS;
 const PODS_PER_NODE = 100;
 const POLL_MS = 500;
 const ROLLOUT_MAX_MS = 1_200_000;
-/** The writer of Events pauses for at most 5 s. */
-const EVENTS_QUIET_MS = 6_000;
 
 export async function rollouts(variant: RolloutVariant, say: (text: string) => void): Promise<readonly Figure[]> {
   const series = new Series(say);
-  const takeovers: Figure[] = [];
   for (const size of sizes) {
-    const cluster = await GrowingCluster.start(Math.ceil((PODS * (rounds + 1) + 2 * DEPLOYMENTS) / PODS_PER_NODE));
+    const cluster = await GrowingCluster.start(Math.ceil((PODS * (rounds + 1)) / PODS_PER_NODE));
     const connection = await H2Connection.open(cluster.targets[0]!);
     try {
       await cluster.growTo(size, 1);
@@ -38,33 +35,14 @@ export async function rollouts(variant: RolloutVariant, say: (text: string) => v
       say(`${variant} with ${size} of the hosts: warming up`);
       await teams.prepare();
       await teams.rollOut();
-      await untilEventsWritten(cluster);
+      await cluster.untilEventsWritten();
       await series.measure(`Pods made ready in ${variant} with ${size} of the hosts`, () => measure(cluster, teams));
-      if (size > 1) takeovers.push(await measureTakeover(cluster, teams, variant));
     } finally {
       connection.close();
       await cluster.stop();
     }
   }
-  return [...series.figures, ...takeovers];
-}
-
-/** Without quotas. The successors must wait for the host's lease, and then load its namespaces. */
-async function measureTakeover(cluster: GrowingCluster, teams: Teams, variant: RolloutVariant): Promise<Figure> {
-  const time = async (interfere?: () => void): Promise<string> => {
-    await teams.prepare();
-    const startMs = performance.now();
-    interfere?.();
-    await teams.rollOut(1);
-    return ms(performance.now() - startMs);
-  };
-  const busiest = cluster.hosts.reduce((a, b) => (cpuMs(b.pid) > cpuMs(a.pid) ? b : a));
-  return {
-    name: `${DEPLOYMENTS} more pods in ${variant}, after the busiest of ${cluster.hosts.length} hosts is killed`,
-    limit: `${await time()} (without a kill)`,
-    value: await time(() => process.kill(busiest.pid, 'SIGKILL')),
-    note: `one sample, polled every ${POLL_MS} ms`,
-  };
+  return series.figures;
 }
 
 /** A busy host postpones Events or drops them, so the costs are counted when none is left to write. */
@@ -78,7 +56,7 @@ async function measure(cluster: GrowingCluster, teams: Teams): Promise<Round> {
   const before = await count();
   const round = await runConfined(cluster, 'hosts', () => teams.rollOut());
   const ready = await count();
-  await untilEventsWritten(cluster);
+  await cluster.untilEventsWritten();
   const after = await count();
   const perUnit = {
     'Events until ready': (ready.events - before.events) / PODS,
@@ -87,13 +65,6 @@ async function measure(cluster: GrowingCluster, teams: Teams): Promise<Round> {
     'kB on the bus': (after.bytes - before.bytes) / PODS / 1_000,
   };
   return { ...round, perUnit };
-}
-
-async function untilEventsWritten(cluster: GrowingCluster): Promise<void> {
-  for (let before = -1, now = await cluster.commitsOfEvents(); now !== before; now = await cluster.commitsOfEvents()) {
-    before = now;
-    await pause(EVENTS_QUIET_MS);
-  }
 }
 
 class Teams {
@@ -133,13 +104,13 @@ class Teams {
   }
 
   /** Resolves with the number of new pods, once they are ready. */
-  async rollOut(replicas = REPLICAS): Promise<number> {
-    await this.#createInEach('apis/apps/v1', 'deployments', (name) => deployment(name, replicas));
+  async rollOut(): Promise<number> {
+    await this.#createInEach('apis/apps/v1', 'deployments', (name) => deployment(name, REPLICAS));
     for (const endMs = performance.now() + ROLLOUT_MAX_MS; performance.now() < endMs; await pause(POLL_MS)) {
       const { items } = (await answerOf(this.connection, '/apis/apps/v1/deployments')) as {
         items: readonly Deployment[];
       };
-      if (items.every(({ spec, status }) => status?.readyReplicas === spec.replicas)) return DEPLOYMENTS * replicas;
+      if (items.every(({ spec, status }) => status?.readyReplicas === spec.replicas)) return PODS;
     }
     throw new Error(`the rollout did not finish within ${ROLLOUT_MAX_MS / 60_000} minutes; set a higher BENCH_QUOTA`);
   }
