@@ -120,6 +120,15 @@ export class EntryFactory {
     return entry;
   }
 
+  /** Like `fromCommit`, for a snapshot that listeners are about to read. Throws StoreUnusableError if it is corrupt. */
+  fromAnnouncedSnapshot(snapshot: Omit<StoredSnapshot, 'slot'>, before: CacheEntry | undefined): SlabEntry {
+    try {
+      return this.fromCommit(snapshot, before);
+    } catch (error) {
+      throw this.#damagedError(snapshot.key, error as Error);
+    }
+  }
+
   /** Creates an entry that is not an object's current state: a deleted object, or a state from the change log. */
   createDetached(state: CommittedState): DetachedEntry {
     const { storeGeneration, revision } = state;
@@ -191,9 +200,12 @@ export class EntryFactory {
       const object = parseCanonical(bytes);
       return { metadata: object.metadata, fields: fieldsOf(this.definition, object) };
     } catch (error) {
-      const reason = (error as Error).message;
-      throw new StoreUnusableError(`the stored object ${this.definition.type}/${key} is damaged: ${reason}`);
+      throw this.#damagedError(key, error as Error);
     }
+  }
+
+  #damagedError(key: ObjectKey, { message }: Error): StoreUnusableError {
+    return new StoreUnusableError(`the stored object ${this.definition.type}/${key} is damaged: ${message}`);
   }
 }
 

@@ -173,7 +173,9 @@ export class TypeCache implements ResourceCache {
   amend(amendments: readonly Amendment[]): void {
     const { storeGeneration, revision } = this;
     // Creating an entry may throw, and must not leave changes that no listener has seen.
-    const entries = amendments.map(({ state }) => state && this.#factory.fromSnapshot(state));
+    const entries = amendments.map(
+      ({ key, state }) => state && this.#factory.fromAnnouncedSnapshot(state, this.#entries.get(key)),
+    );
     const changes = amendments.map(({ key }, i): ChangeEvent => {
       const [previous, entry] = [this.#entries.get(key), entries[i]];
       this.#replace(key, previous, entry);
@@ -181,6 +183,7 @@ export class TypeCache implements ResourceCache {
       return { kind, storeGeneration, revision, key, entry: entry ?? previous, previous };
     });
     if (changes.length > 0) this.#notify(changes, true);
+    for (const { kind, entry } of changes) if (kind === 'added') (entry as SlabEntry).markAnnounced();
   }
 
   #differences({ entries, revision, storeGeneration }: LoadedType): ChangeEvent[] {
