@@ -1,8 +1,9 @@
 /**
- * Measures a server with 100,000 objects of 2 kB, with labels and managedFields: its memory, its longest major garbage
- * collection, and how soon it serves the objects after a restart.
+ * Measures a server with 100,000 objects of 2 kB, with labels and managedFields: its memory at once and when idle, its
+ * longest major garbage collection, and how soon it serves the objects after a restart.
  */
 import { rmSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import { ageStore } from '../harness/aged-store.js';
 import { median } from '../harness/distribution.js';
 import { memoryOf } from '../harness/process-facts.js';
@@ -16,6 +17,7 @@ import { answerOf } from '../load/request.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const objects = Number(process.env['BENCH_OBJECTS'] ?? 100_000);
+const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 120_000);
 /** Matches the pause time of a major garbage collection. */
 const majorPause = /Mark-Compact[^\n]*? MB, (?:pooled: [^\n]*? MB, )?([\d.]+) \//g;
 const selector = '?labelSelector=tier%3Dconfig&limit=500';
@@ -33,7 +35,10 @@ export async function manyObjects(say: (text: string) => void): Promise<readonly
     say(
       `objects created: RSS ${mb(afterFill.rssMb)}, of which file-backed ${mb(afterFill.fileMb)}; major collections ${pauses.join(', ')} ms`,
     );
-    await Promise.all([load.stop(), filled.stop()]);
+    await load.stop();
+    await pause(settleMs);
+    const idle = memoryOf(filled.pid);
+    await filled.stop();
     const fresh = await restarts(data, 'restart', say);
     await ageStore(data, 'configmaps');
     const aged = await restarts(data, 'restart a day later', say);
@@ -43,6 +48,11 @@ export async function manyObjects(say: (text: string) => void): Promise<readonly
         name: `Memory after creating ${name}`,
         value: mb(afterFill.rssMb - afterFill.fileMb),
         note: `excludes the page cache of the store's file; ${mb(median(fresh.memoryMb))} after a restart, since objects are loaded on demand`,
+      },
+      {
+        name: `Memory (RSS) with ${name}, after ${settleMs / 1_000} idle seconds`,
+        value: mb(idle.rssMb),
+        note: `includes ${mb(idle.fileMb)} of mapped files`,
       },
       {
         name: `Longest major GC pause while creating ${name}`,

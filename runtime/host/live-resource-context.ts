@@ -78,6 +78,7 @@ export class LiveResourceContext implements ResourceContext {
     if (!shard.isOwned) throw new MovedError(ask.address);
     const reason = write.kind === 'check' ? undefined : dependencies.store.writeBlocker?.(states.type);
     if (reason !== undefined) throw new InternalError(reason);
+    if (write.kind !== 'check') current?.pin?.();
     const attempt = (ask.message as { attempt?: string } | undefined)?.attempt;
     const { outcome, entry } = await dependencies.commits.commit(
       states,

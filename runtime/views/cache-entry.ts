@@ -59,6 +59,9 @@ export interface EntryFields {
  */
 type Unparsed = 'created' | 'untied';
 
+/** Whether the bytes were stored or read since the last sweep (`recent`) or not (`idle`), or must stay in memory. */
+type Use = 'recent' | 'idle' | 'pinned';
+
 /** Lazily loads bytes that were left in the store, and passes them to the entry's `storeBytes`. */
 export interface LazyByteSource {
   fetch(entry: SlabEntry): void;
@@ -72,10 +75,11 @@ export class SlabEntry implements CacheEntry {
   /** Recomputed when the type's definition changes. */
   fields: Readonly<Record<string, string>> | undefined;
   length = 0;
-  /** Undefined until lazily loaded bytes have been fetched from the store. */
+  /** Undefined while the bytes are only in the store. */
   slab: Slab | undefined;
   #offset = 0;
   #object: KubeObject | Unparsed | undefined;
+  #use: Use = 'recent';
 
   /**
    * Unless `lazySource` is given, the caller must call `storeBytes` next. A parsed `object` must include its
@@ -87,7 +91,7 @@ export class SlabEntry implements CacheEntry {
     readonly revision: number,
     private readonly parsed: ParsedObjects,
     object?: KubeObject | Unparsed,
-    private readonly lazySource?: LazyByteSource,
+    private lazySource?: LazyByteSource,
   ) {
     this.key = facts.key;
     this.namespace = facts.namespace;
@@ -123,7 +127,29 @@ export class SlabEntry implements CacheEntry {
 
   get bytes(): Buffer {
     if (!this.slab) this.lazySource!.fetch(this);
+    if (this.#use === 'idle') this.#use = 'recent';
     return this.slab!.buffer.subarray(this.#offset, this.#offset + this.length);
+  }
+
+  pin(): void {
+    if (!this.slab) this.lazySource!.fetch(this);
+    this.#use = 'pinned';
+  }
+
+  /**
+   * Drops the bytes if they were not read since the previous call, and returns how many were dropped. `lazySource` must
+   * be able to fetch them again. Slices returned earlier stay valid.
+   */
+  unloadIfIdle(arena: SlabArena, lazySource: LazyByteSource): number {
+    if (!this.slab || this.#use === 'pinned') return 0;
+    if (this.#use === 'recent') {
+      this.#use = 'idle';
+      return 0;
+    }
+    arena.release(this.slab, this.length);
+    this.slab = undefined;
+    this.lazySource = lazySource;
+    return this.length;
   }
 
   /** Callers retain the result, so an object without ties returns the entry itself, which costs no extra memory. */
@@ -160,10 +186,11 @@ export class SlabEntry implements CacheEntry {
 
   /** Copies the bytes to another slab. Slices returned earlier stay valid. */
   move(arena: SlabArena): void {
-    const { slab, length, bytes } = this;
+    const { slab, length } = this;
+    const start = this.#offset;
     this.slab = arena.reserve(length);
     this.#offset = this.slab.used - length;
-    bytes.copy(this.slab.buffer, this.#offset);
+    slab!.buffer.copy(this.slab.buffer, this.#offset, start, start + length);
     arena.release(slab!, length);
   }
 }

@@ -2,6 +2,7 @@
  * The recent changes of a type, oldest first, bounded by count, size and age. Watches resume from them, and lists at an
  * earlier revision are reconstructed from them.
  */
+import { SlabEntry } from './cache-entry.js';
 import type { ChangeEvent } from './change.js';
 import type { CacheEntry } from './resource-cache.js';
 import type { BudgetedWindow, WindowBudget } from './window-budget.js';
@@ -96,4 +97,7 @@ export class ChangeWindow implements BudgetedWindow {
   }
 }
 
-const sizeOf = ({ entry }: WindowedChange): number => (entry ? Math.max(2_048, entry.bytes.length) : 64);
+const sizeOf = ({ entry }: WindowedChange): number => (entry ? Math.max(2_048, lengthOf(entry)) : 64);
+
+/** Reading the bytes of an unloaded entry would fetch them from the store. */
+const lengthOf = (entry: CacheEntry): number => (entry instanceof SlabEntry ? entry.length : entry.bytes.length);

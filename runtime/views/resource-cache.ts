@@ -30,6 +30,11 @@ export interface CacheEntry {
   readonly ties: OwnershipInfo;
   /** The parsed object. Immutable. Only a few are cached, so do not retain it for long. */
   readonly object: KubeObject;
+  /**
+   * Keeps the bytes in memory for the life of the entry. Call it before committing a write that replaces the entry,
+   * because the store then no longer has them. Absent if they are always in memory. Throws ServiceUnavailableError.
+   */
+  pin?(): void;
 }
 
 export interface Page {

@@ -26,6 +26,10 @@ export class SlabArena {
   #current: Slab = newSlab(0);
   #full = new Set<Slab>();
 
+  get liveBytes(): number {
+    return [...this.#full].reduce((sum, slab) => sum + slab.live, this.#current.live);
+  }
+
   /** Reserves `length` bytes. They start at offset `used - length` of the returned slab. */
   reserve(length: number): Slab {
     if (this.#current.used + length > this.#current.buffer.length) this.#next(length);
@@ -34,7 +38,7 @@ export class SlabArena {
     return this.#current;
   }
 
-  /** Marks the bytes of an entry that is no longer current as dead. */
+  /** Marks the bytes of an entry that is no longer current, or was unloaded, as dead. */
   release(slab: Slab, length: number): void {
     slab.live -= length;
     if (slab.live === 0) this.#full.delete(slab);
@@ -58,8 +62,8 @@ export class SlabArena {
   }
 
   #next(length: number): void {
+    const live = this.liveBytes;
     if (this.#current.live > 0) this.#full.add(this.#current);
-    const live = [...this.#full].reduce((sum, slab) => sum + slab.live, 0);
     const grown = Math.min(slabBytes, this.#current.buffer.length * 2, Math.ceil(live * newSlabShare));
     this.#current = newSlab(Math.max(length, grown, firstSlabBytes));
   }

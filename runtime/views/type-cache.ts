@@ -365,7 +365,7 @@ export class TypeCache implements ResourceCache {
       if (entry instanceof DetachedEntry) this.dependencies.parsed.trackCreated(entry);
       else if (kind === 'added') (entry as SlabEntry).markAnnounced();
     if (this.#waiting.size > 0) this.#wake();
-    this.#compact();
+    if (Math.abs(this.revision - this.#compactedAt) >= COMPACT_EVERY) this.#compact();
     return changes.map((change) => change.entry);
   }
 
@@ -432,8 +432,14 @@ export class TypeCache implements ResourceCache {
     }
   }
 
+  /** See LazyObjects.unloadIdle. */
+  unloadIdle(typeBytesMin: number): number {
+    const bytes = this.#lazyObjects.unloadIdle(this.#entries.values(), typeBytesMin);
+    if (bytes > 0) this.#compact();
+    return bytes;
+  }
+
   #compact(): void {
-    if (Math.abs(this.revision - this.#compactedAt) < COMPACT_EVERY) return;
     this.#compactedAt = this.revision;
     const sparse = this.#arena.sparse();
     if (sparse.size === 0) return;

@@ -15,10 +15,12 @@ import { ServiceAccountTokens } from '../../gateway/access/service-account-token
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { collectGarbage } from '../../runtime/process/collect-garbage.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { type SnapshotStore, StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-setting.js';
+import { IdleUnloader } from '../../runtime/views/idle-unloader.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import { apiServiceOf, type ServiceRanges } from '../../schemas/addresses/service-ranges.js';
@@ -177,6 +179,9 @@ async function startComponents(
   const controlPlane = container.resolve(ControlPlane);
   await startControlPlane(controlPlane, context);
   const { caches } = controlPlane;
+  const unloader = new IdleUnloader({ caches, clock, collectGarbage });
+  unloader.start();
+  cleanups.push(() => unloader.stop());
   const tokens = await ServiceAccountTokens.open(
     store,
     clock,

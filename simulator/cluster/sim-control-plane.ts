@@ -71,7 +71,7 @@ export class SimControlPlane {
     const { life, bus, authorization, postToWebhook, wrapController } = this.parts;
     const { clock, turn, world } = life;
     const random = world.random(`${life.name} chance`);
-    const store = life.scoped(this.#dyingStore());
+    const store = life.scoped(this.#dyingStore(), ['readWithNeighbours']);
     const logger = loggerOf(life);
     const { openHelmSession } = this.parts;
     const helm = openHelmSession && (async (delegation: Delegation) => openHelmSession(delegation, life));

@@ -102,12 +102,16 @@ export class SimProcess {
     this.world.hasTurns(this);
   }
 
-  /** Ties a port to this process: once the process is dead, calls are not made and pending responses never arrive. */
-  scoped<T extends object>(port: T): T {
+  /**
+   * Ties a port to this process: once the process is dead, calls are not made and pending responses never arrive.
+   * `syncReads` are exempt, because the rest of the step in which the process dies still needs their results.
+   */
+  scoped<T extends object>(port: T, syncReads: readonly (keyof T)[] = []): T {
     return new Proxy(port, {
       get: (target, name) => {
         const member = Reflect.get(target, name, target) as unknown;
         if (typeof member !== 'function') return member;
+        if (syncReads.includes(name as keyof T)) return member.bind(target) as unknown;
         return (...args: unknown[]) => this.#call(() => Reflect.apply(member, target, args) as unknown);
       },
     });

@@ -1,13 +1,13 @@
 /** A simulated cluster: a disk, a control-plane process that can crash and restart, and nodes with their agents. */
 import type { Bus } from '../../bus/bus.js';
 import { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
-import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { Auditor } from './auditor.js';
 import { judged } from './controller-judge.js';
 import { type FaultKind, Faults } from './faults.js';
 import { PodIdentityAudit } from './pod-identity-audit.js';
+import { RereadableStore } from './rereadable-store.js';
 import {
   type ControlPlaneDependencies,
   type CrashPoint,
@@ -45,8 +45,10 @@ export class Cluster {
   openHelmSession: ControlPlaneDependencies['openHelmSession'];
   startContainment: ControlPlaneDependencies['startContainment'];
   fastReplacement: ControlPlaneDependencies['fastReplacement'];
+  /** Called when a control-plane process begins to serve. */
+  onServing: ((process: SimControlPlane) => void) | undefined;
   readonly #bus: SimBus;
-  readonly #store: MemoryStore;
+  readonly #store: RereadableStore;
   readonly #operator: SimProcess;
   readonly #random: SeededRandom;
   readonly #network = new SimulatedNetwork();
@@ -65,7 +67,7 @@ export class Cluster {
     this.#random = world.random('operator');
     const { clock, turn } = world.life('disk');
     const onDurable: Auditor['durable'] = (type, entries) => this.auditor.durable(type, entries);
-    this.#store = new MemoryStore({ clock, turn, incarnation: 'disk', faults: this.faults, onDurable });
+    this.#store = new RereadableStore({ clock, turn, incarnation: 'disk', faults: this.faults, onDurable });
     world.beforeStep = (life) => {
       if (life === this.#current?.life) this.#diesAt('step');
     };
@@ -116,6 +118,7 @@ export class Cluster {
     if (this.#current !== process) return;
     this.#isServing = true;
     this.world.trace.add(`${process.life.name} serves`);
+    this.onServing?.(process);
   }
 
   /** A full disk is a valid reason to exit and be restarted. Any other error is a bug. */

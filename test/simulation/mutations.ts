@@ -50,6 +50,18 @@ export const mutations: readonly Mutation[] = [
     replace: 'return undefined;',
   },
   {
+    name: 'a writer does not pin the entry that it replaces',
+    module: 'runtime/host/live-resource-context.js',
+    find: 'current?.pin?.();',
+    replace: ';',
+  },
+  {
+    name: 'a pinned entry is unloaded',
+    module: 'runtime/views/cache-entry.js',
+    find: " || this.#use === 'pinned'",
+    replace: '',
+  },
+  {
     name: 'a heartbeat does not detect that an agent missed a pod change',
     module: 'actors/node-links/pod-feed.js',
     find: ' || this.#position.hasGapAt(revision)',

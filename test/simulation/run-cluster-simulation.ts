@@ -9,6 +9,7 @@ import type { FaultKind } from './faults.js';
 import { ReadCheck } from './read-check.js';
 import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 import { World } from '../../simulator/world/world.js';
+import { startUnloading } from './start-unloading.js';
 import { WatchRecorder, type Watched } from './watch-recorder.js';
 import { Workload } from './workload.js';
 
@@ -77,6 +78,7 @@ class LifeRun {
 
   constructor(private readonly world: World) {
     this.#cluster = new Cluster(world);
+    this.#cluster.onServing = startUnloading;
     this.#reads = new ReadCheck(world, this.#cluster.auditor);
     this.#users = Array.from({ length: USERS }, (_, i) => new Workload(this.#cluster, this.#reads, `user${i + 1}`));
     this.#watches = WATCHED.map((watched) => new WatchRecorder(this.#cluster, watched, this.#reads));

@@ -277,6 +277,13 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '!current',
   },
   {
+    name: 'an unloaded entry takes the bytes of a later revision',
+    module: 'runtime/views/lazy-objects.js',
+    test: 'contract/lazy-objects',
+    find: 'found?.revision === revision',
+    replace: 'found !== undefined',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',
