@@ -35,7 +35,13 @@ function numberWarnings(ports: readonly PlacedPort[]): string[] {
   return warnings;
 }
 
+function hasDuplicateName(ports: readonly PlacedPort[]): boolean {
+  const names = ports.map(({ port }) => port.name).filter(Boolean);
+  return new Set(names).size < names.length;
+}
+
 function nameWarnings(ports: readonly PlacedPort[]): string[] {
+  if (!hasDuplicateName(ports)) return [];
   const byName = Map.groupBy(ports, ({ port }) => port.name ?? '');
   byName.delete('');
   return [...byName].flatMap(([name, [first, ...others]]) => {

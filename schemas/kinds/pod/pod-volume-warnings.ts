@@ -21,59 +21,72 @@ const FILES_MAX = 128;
 const OVERLAPS_MAX = 16;
 
 interface VolumeFile {
-  readonly path: string | undefined;
+  readonly path?: string;
   /** In a projected volume, the source of the file. */
   readonly source?: string;
 }
 
-const filesOf = (items: readonly { path?: string }[] = [], source?: string): VolumeFile[] =>
-  items.map(({ path }) => ({ path, source }));
+type Items = readonly VolumeFile[] | undefined;
 
-function projectedFiles(projection: Input<IVolumeProjection>): VolumeFile[] {
-  const {
-    configMap,
-    secret,
-    downwardAPI,
-    serviceAccountToken,
-    clusterTrustBundle: bundle,
-    podCertificate,
-  } = projection;
-  return [
-    ...filesOf(configMap?.items, `ConfigMap "${configMap?.name}"`),
-    ...filesOf(secret?.items, `Secret "${secret?.name}"`),
-    ...filesOf(downwardAPI?.items, 'DownwardAPI'),
-    { path: serviceAccountToken?.path, source: 'ServiceAccountToken' },
-    { path: bundle?.path, source: `ClusterTrustBundle "${bundle?.name ?? bundle?.signerName}"` },
-    { path: podCertificate?.certificateChainPath, source: 'PodCertificate chain' },
-    { path: podCertificate?.keyPath, source: 'PodCertificate key' },
-    { path: podCertificate?.credentialBundlePath, source: 'PodCertificate credential bundle' },
-  ].filter(({ path }) => path);
+function addFile(files: VolumeFile[], path: string | undefined, source: string): void {
+  if (path) files.push({ path, source });
 }
 
-/** Returns the volume's type as warnings name it, and its files. */
-function contentOf({ configMap, secret, downwardAPI, projected }: Input<IVolume>): [string, VolumeFile[]] {
-  if (configMap) return [`ConfigMap "${configMap.name}"`, filesOf(configMap.items)];
-  if (secret) return [`Secret "${secret.secretName}"`, filesOf(secret.items)];
-  if (downwardAPI) return ['DownwardAPI', filesOf(downwardAPI.items)];
-  return ['Projected', projected?.sources?.flatMap(projectedFiles) ?? []];
+function addItems(files: VolumeFile[], items: Items, source: string): void {
+  for (const { path } of items ?? []) addFile(files, path, source);
 }
 
-function describeFile({ path = '', source }: VolumeFile) {
+function addProjectedFiles(files: VolumeFile[], projection: Input<IVolumeProjection>): void {
+  const { configMap, secret, downwardAPI, clusterTrustBundle: bundle, podCertificate } = projection;
+  if (configMap) addItems(files, configMap.items, `ConfigMap "${configMap.name}"`);
+  if (secret) addItems(files, secret.items, `Secret "${secret.name}"`);
+  addItems(files, downwardAPI?.items, 'DownwardAPI');
+  addFile(files, projection.serviceAccountToken?.path, 'ServiceAccountToken');
+  if (bundle) addFile(files, bundle.path, `ClusterTrustBundle "${bundle.name ?? bundle.signerName}"`);
+  addFile(files, podCertificate?.certificateChainPath, 'PodCertificate chain');
+  addFile(files, podCertificate?.keyPath, 'PodCertificate key');
+  addFile(files, podCertificate?.credentialBundlePath, 'PodCertificate credential bundle');
+}
+
+function filesOf({ configMap, secret, downwardAPI, projected }: Input<IVolume>): readonly VolumeFile[] {
+  const plain = configMap ?? secret ?? downwardAPI;
+  if (plain) return plain.items ?? [];
+  const files: VolumeFile[] = [];
+  for (const projection of projected?.sources ?? []) addProjectedFiles(files, projection);
+  return files;
+}
+
+/** Returns the volume's type as warnings name it. */
+function describeType({ configMap, secret, downwardAPI }: Input<IVolume>): string {
+  if (configMap) return `ConfigMap "${configMap.name}"`;
+  if (secret) return `Secret "${secret.secretName}"`;
+  return downwardAPI ? 'DownwardAPI' : 'Projected';
+}
+
+function trimmedPath({ path = '' }: VolumeFile): string {
   let end = path.length;
   while (path[end - 1] === '/') end--;
-  const trimmed = path.slice(0, end);
-  return { directory: `${trimmed}/`, shown: JSON.stringify(trimmed) + (source ? ` (${source})` : '') };
+  return path.slice(0, end);
 }
 
+const describeFile = (file: VolumeFile): string =>
+  JSON.stringify(trimmedPath(file)) + (file.source ? ` (${file.source})` : '');
+
+/** Whether `path` is `parent` or lies below it. */
+const isWithin = (path: string, parent: string): boolean =>
+  path.length > parent.length ? path[parent.length] === '/' && path.startsWith(parent) : path === parent;
+
+/** Nearly every pod has a projected volume for its token, so texts are built only for an overlap. */
 function overlapWarnings(volume: Input<IVolume>): string[] {
-  const [type, all] = contentOf(volume);
-  if (all.length < 2) return [];
-  const files = all.slice(0, FILES_MAX).map(describeFile);
+  const files = filesOf(volume);
+  if (files.length < 2) return [];
+  const paths = files.slice(0, FILES_MAX).map(trimmedPath);
   const warnings: string[] = [];
-  for (const [i, { directory, shown }] of files.entries())
-    for (const earlier of files.slice(0, i)) {
-      if (!directory.startsWith(earlier.directory) && !earlier.directory.startsWith(directory)) continue;
-      warnings.push(`volume "${volume.name}" (${type}): overlapping paths: ${shown} with ${earlier.shown}`);
+  for (let i = 1; i < paths.length; i++)
+    for (let j = 0; j < i; j++) {
+      if (!isWithin(paths[i]!, paths[j]!) && !isWithin(paths[j]!, paths[i]!)) continue;
+      const pair = `${describeFile(files[i]!)} with ${describeFile(files[j]!)}`;
+      warnings.push(`volume "${volume.name}" (${describeType(volume)}): overlapping paths: ${pair}`);
       if (warnings.length === OVERLAPS_MAX) return warnings;
     }
   return warnings;

@@ -19,11 +19,12 @@ const REMOVED_ANNOTATIONS: ReadonlyMap<string, readonly [since: string, field: s
   ['security.alpha.kubernetes.io/unsafe-sysctls', ['v1.11', 'sysctls']],
 ]);
 
+const extendsEarlier = (value: string, reference: string): boolean => value.includes(reference) && value !== reference;
+
 function warnEnv(warnings: string[], path: Path, env: readonly Input<IEnvVar>[]): void {
   const names = new Set<string | undefined>();
   env.forEach(({ name, value = '' }, i) => {
-    const extendsEarlier = value.includes(`$(${name})`) && value !== `$(${name})`;
-    if (names.has(name) && !extendsEarlier) {
+    if (names.has(name) && !extendsEarlier(value, `$(${name})`)) {
       const text = `hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`;
       warnings.push(`${path.child('env').index(i)}: ${text}`);
     }
@@ -92,13 +93,16 @@ export function podSpecWarnings(path: Path, spec: Input<IPodSpec> | undefined): 
   return warnings;
 }
 
+/** True of every annotation that no longer works. */
+const isAlphaKey = (key: string): boolean => key.includes('.alpha.kubernetes.io/');
+
 /** `prefix` is the path of a template with a final dot, or '' for a pod. */
 export function annotationWarnings(
   prefix: string,
   annotations: object | undefined,
   spec: Input<IPodSpec> = {},
 ): string[] {
-  if (!annotations) return [];
+  if (!annotations || !Object.keys(annotations).some(isAlphaKey)) return [];
   const removed = new Map(REMOVED_ANNOTATIONS);
   if (!spec.securityContext?.seccompProfile) removed.set(SECCOMP_POD, ['v1.27', 'seccompProfile']);
   eachContainer(spec, SPEC, ({ name, securityContext }) => {
