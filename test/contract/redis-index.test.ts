@@ -79,7 +79,9 @@ async function checkParts(t: ExecutionContext, store: RedisStore, isIndexed: boo
   const all = await loadAll(store);
   const isUnfiltered = (part: StorePart): boolean => !isIndexed && Object.keys(part).length > 0;
   for (const part of PARTS) {
-    const expected = all.filter(({ key, bytes }) => isUnfiltered(part) || mayContain(part, key, bytes)).map(({ key }) => key);
+    const expected = all
+      .filter(({ key, bytes }) => isUnfiltered(part) || mayContain(part, key, bytes))
+      .map(({ key }) => key);
     t.deepEqual(await keysOf(store, part), expected, JSON.stringify(part));
   }
   const counts = { total: all.length, inNamespace: all.filter(({ key }) => key.startsWith('a/')).length };
