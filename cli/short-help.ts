@@ -61,7 +61,7 @@ const USUAL_FLAGS: Readonly<Record<string, string>> = {
   'chaos latency': `${OF_PODS} by for`,
   'chaos freeze': `${OF_PODS} for`,
   'chaos delay': 'bus rate for by',
-  'chaos run': 'bus plan seed output',
+  'chaos run': 'bus plan seed keep-records output',
   host: OF_CONTROL_PLANE,
   gateway: `${OF_CONTROL_PLANE} api`,
   node: `${OF_PROCESS} runtime nodes node-labels node-taints`,

@@ -1,5 +1,6 @@
 /** The index through which Redis reads a part of a type. */
 import test, { type ExecutionContext } from 'ava';
+import { storeAclRules } from '../../runtime/snapshots/redis/redis-acl.js';
 import { buildIndex } from '../../runtime/snapshots/redis/redis-index.js';
 import { typeTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
@@ -62,9 +63,11 @@ class Writer {
   }
 }
 
+/** The store has only the permissions of a host. */
 async function start(t: ExecutionContext) {
-  const server = await startRedis(t);
-  const store = await openStore(t, server, { limits: { pageEntriesMax: 4 } });
+  const acl = ['user default on nopass ~* &* +@all', `user host on >s3cret ${storeAclRules('test', 'host').join(' ')}`];
+  const server = await startRedis(t, { acl });
+  const store = await openStore(t, server, { username: 'host', password: 's3cret', limits: { pageEntriesMax: 4 } });
   return { server, store, writer: new Writer(store, await owned(store, 'test~1')) };
 }
 
