@@ -37,8 +37,17 @@ export const serviceUsers = {
 } as const;
 
 const EXTRA_NAMES = '--apiserver-cert-extra-sans';
-/** The young generation in cli/node-flags is sized for control planes. A site's agent needs 4 MB less with this one. */
-const SITE_NODE_FLAGS = ['--max-semi-space-size=1'];
+/**
+ * The flags in cli/node-flags are sized for control planes. A site's agent is mostly idle, so it saves memory with a
+ * small young generation, no optimizing compilers and one background thread.
+ */
+const SITE_NODE_FLAGS = [
+  '--max-semi-space-size=1',
+  '--optimize-for-size',
+  '--no-opt',
+  '--no-maglev',
+  '--v8-pool-size=1',
+];
 /** Redis may use a quarter of the machine's memory. */
 const memoryShare = 4;
 
