@@ -1,6 +1,7 @@
 /** The commands that run a cluster's processes. Their flags are defined in server/flags. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
+import type { NodeOptions } from '../../server/cluster/node.js';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 
 export function addUp(program: Command): void {
@@ -22,5 +23,11 @@ export function addRoles(program: Command): void {
   defineGateway(program).action(async (options) =>
     (await import('../../server/cluster/gateway.js')).runGateway(options),
   );
-  defineNode(program).action(async (options) => (await import('../../server/cluster/node.js')).runNode(options));
+  defineNode(program).action(runAgent);
+}
+
+async function runAgent(options: NodeOptions): Promise<void> {
+  const link = (await import('../../fleet/supervisor/monitor/monitor-link.js')).findMonitor();
+  if (!link) return (await import('../../server/cluster/node.js')).runNode(options);
+  return (await import('../../fleet/supervisor/monitor/run-monitored-agent.js')).runMonitoredAgent(options, link);
 }

@@ -28,6 +28,8 @@ export interface WorkerUpgraderDependencies extends Pick<ProcessContext, 'clock'
    * Otherwise the former processes run again.
    */
   readonly tryVersion: (name: string, timeoutMs: number) => Promise<Exclude<TrialOutcome, { kind: 'passed' }>>;
+  /** Set in a process that cannot run a trial. It leaves the installed package to one that can, and never settles. */
+  readonly handOver?: (() => Promise<never>) | undefined;
 }
 
 export class WorkerUpgrader {
@@ -81,6 +83,7 @@ export class WorkerUpgrader {
     while (!state.isBroken && state.trials < TRIALS_MAX) {
       await installPackage(this.#data, manifest, (part) => this.#download(manifest, part, report, signal));
       this.deps.assertSupportsSettings(name);
+      if (this.deps.handOver) return this.deps.handOver();
       const message = state.reason && `trying again, because ${state.reason}`;
       if (!(await report({ state: 'Restarting', message }))) return undefined;
       progress.print(`Upgrading from ${from} to ${name}. Pods keep running.`);

@@ -29,7 +29,8 @@ const EXITS_MAX = 10;
 /** Version 0.1.0 sends no readiness notification, only this line. */
 const releasedReadyLine = / ready after /;
 
-const fileIn = (data: string): string => path.join(data, 'machine', 'told.json');
+/** A worker's monitor also writes this file, with `ready` and `last` only. */
+export const statusFileIn = (data: string): string => path.join(data, 'machine', 'told.json');
 
 export class ProcessStatusFile {
   #status: ProcessStatus = { ready: [], last: {} };
@@ -71,7 +72,7 @@ export class ProcessStatusFile {
 
   #write(): void {
     try {
-      writeFileAtomicSync(fileIn(this.data), JSON.stringify({ ...this.#status, exits: this.#exits }), 0o600);
+      writeFileAtomicSync(statusFileIn(this.data), JSON.stringify({ ...this.#status, exits: this.#exits }), 0o600);
     } catch {
       // A full disk must not stop any process.
     }
@@ -79,9 +80,9 @@ export class ProcessStatusFile {
 }
 
 /** Clears the recorded status. Call before the processes are restarted. */
-export const clearProcessStatus = (data: string): void => rmSync(fileIn(data), { force: true });
+export const clearProcessStatus = (data: string): void => rmSync(statusFileIn(data), { force: true });
 
 export function readProcessStatus(data: string): ProcessStatus {
-  const file = fileIn(data);
+  const file = statusFileIn(data);
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : { ready: [], last: {} };
 }

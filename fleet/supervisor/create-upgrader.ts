@@ -6,14 +6,18 @@ import { execSelectedVersion, InstalledVersions } from '../versions/installed-ve
 import { RolloutClient } from '../rollout/rollout-client.js';
 import { assertSupportsSettings } from './settings-support.js';
 import { runTrial } from './trial.js';
-import { WorkerUpgrader } from '../rollout/worker-upgrader.js';
+import { WorkerUpgrader, type WorkerUpgraderDependencies } from '../rollout/worker-upgrader.js';
 
-/** `whileStopped` stops the machine's processes for the duration of `work`. */
+interface TrialPorts extends Pick<WorkerUpgraderDependencies, 'handOver'> {
+  /** Stops the machine's processes for the duration of `work`. */
+  readonly whileStopped: <T>(work: () => Promise<T>) => Promise<T>;
+}
+
 export function createUpgrader(
   directory: FleetDirectory,
   runtime: string | undefined,
   context: ProcessContext,
-  whileStopped: <T>(work: () => Promise<T>) => Promise<T>,
+  { whileStopped, handOver }: TrialPorts,
 ): WorkerUpgrader {
   const { data } = directory.read();
   const versions = new InstalledVersions(data);
@@ -35,6 +39,7 @@ export function createUpgrader(
     directory,
     client,
     tryVersion,
+    handOver,
     assertSupportsSettings: (name) => assertSupportsSettings(directory, name, versions),
   });
   context.cleanups.push(() => {

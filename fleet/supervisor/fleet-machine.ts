@@ -45,7 +45,7 @@ import type { UpgradeOffer } from '../rollout/rollout.js';
 import { RolloutWatch } from '../rollout/rollout-watch.js';
 import type { WorkerUpgrader } from '../rollout/worker-upgrader.js';
 import { StoreUserSync } from './store-user-sync.js';
-import type { Supervisor } from './supervisor.js';
+import type { ProcessControl } from './supervisor.js';
 import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
 import { features } from '../../server/features.js';
@@ -59,8 +59,10 @@ const peerResponseMs = 1_000;
 const retryMs = 1_000;
 const watchSeconds = 300;
 
-/** What the simulation replaces, because it depends on the operating system. */
 interface MachinePorts {
+  /** Set inside a monitored agent. `handOver` has the supervisor take over, which stops this process. */
+  readonly monitor?: { readonly handOver: () => Promise<never> };
+  /** The simulation replaces these two, because they depend on the operating system. */
   readonly firewall?: HostFirewall;
   readonly buildSpecs?: typeof buildProcessSpecs;
 }
@@ -93,7 +95,7 @@ export class FleetMachine {
 
   constructor(
     private readonly directory: FleetDirectory,
-    private readonly supervisor: Supervisor,
+    private readonly supervisor: ProcessControl,
     private readonly runtime: string | undefined,
     private readonly context: ProcessContext,
     private readonly ports: MachinePorts = {},
@@ -134,7 +136,7 @@ export class FleetMachine {
     await settings.start();
     await this.startReconciling();
     void this.#watchClockAndAddress();
-    this.#watchPodLease();
+    if (!this.ports.monitor) this.#watchPodLease();
     this.#startClients();
     // Polls carry no key, so they would not reveal that another machine has taken this one's name.
     const polls = !usesUpdateStream(this.#fleet) && !localControlPlaneNode(this.#fleet);
@@ -200,7 +202,10 @@ export class FleetMachine {
     if (isTrial() || this.#isStopping) return;
     if (offer)
       this.#upgrader ??= import('./create-upgrader.js').then(({ createUpgrader }) =>
-        createUpgrader(this.directory, this.runtime, this.context, (work) => this.#whileStopped(work)),
+        createUpgrader(this.directory, this.runtime, this.context, {
+          whileStopped: (work) => this.#whileStopped(work),
+          handOver: this.ports.monitor?.handOver,
+        }),
       );
     this.#upgrader
       ?.then((upgrader) => upgrader.accept(offer))

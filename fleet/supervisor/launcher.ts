@@ -35,19 +35,8 @@ export class ProcessLauncher implements Launcher {
     private readonly onReady: (name: string) => void,
   ) {}
 
-  writeFiles({ name, user, files: fixed, followed }: ProcessSpec): void {
-    const files = { ...fixed, ...followed?.files };
-    const own = path.join(this.directory, name);
-    mkdirSync(own, { recursive: true, mode: 0o700 });
-    const owner = user === undefined ? undefined : lookupUser(user);
-    // The file of a setting that was removed may hold a key, and outdated URLs would override the flag.
-    for (const file of readdirSync(own))
-      if ((file.startsWith('setting-') || file === BUS_URLS_FILE) && !(file in files))
-        rmSync(path.join(own, file), { force: true });
-    // A running process may read them at any time. This follows no symlink that the directory's owner has placed.
-    for (const [file, text] of Object.entries(files))
-      if (!isWritten(path.join(own, file), text, owner)) writeFileAtomicSync(path.join(own, file), text, 0o600, owner);
-    if (owner) chownSync(own, owner.uid, owner.gid);
+  writeFiles(spec: ProcessSpec): void {
+    writeProcessFiles(this.directory, spec);
   }
 
   start(spec: ProcessSpec): RunningProcess {
@@ -85,6 +74,22 @@ export class ProcessLauncher implements Launcher {
     await holdConnections(address, port).catch(warn);
     return () => releaseConnections().catch(() => {}); // The hold also expires.
   }
+}
+
+/** Writes the files into the process's subdirectory of `directory`. Idempotent. */
+export function writeProcessFiles(directory: string, { name, user, files: fixed, followed }: ProcessSpec): void {
+  const files = { ...fixed, ...followed?.files };
+  const own = path.join(directory, name);
+  mkdirSync(own, { recursive: true, mode: 0o700 });
+  const owner = user === undefined ? undefined : lookupUser(user);
+  // The file of a setting that was removed may hold a key, and outdated URLs would override the flag.
+  for (const file of readdirSync(own))
+    if ((file.startsWith('setting-') || file === BUS_URLS_FILE) && !(file in files))
+      rmSync(path.join(own, file), { force: true });
+  // A running process may read them at any time. This follows no symlink that the directory's owner has placed.
+  for (const [file, text] of Object.entries(files))
+    if (!isWritten(path.join(own, file), text, owner)) writeFileAtomicSync(path.join(own, file), text, 0o600, owner);
+  if (owner) chownSync(own, owner.uid, owner.gid);
 }
 
 /** Unchanged files are left alone, so that a process can restart on a full disk. */

@@ -1,12 +1,12 @@
 /**
  * Under the Stop policy, only the agent stops the node's pods. If it does not react when their lease expires, it is
- * killed, and its successor stops them before the control plane replaces them.
+ * killed, and its successor stops them before the control plane replaces them. The monitor applies the same rule.
  */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 
 /** Together with a restart of the agent, these must fit into the margin of `stoppedAfterMs`. */
 const CHECK_INTERVAL_MS = 5_000;
-const TOLERANCE_MS = 5_000;
+export const LEASE_TOLERANCE_MS = 5_000;
 
 export interface LeaseWatchdogDependencies {
   /** Returns how long ago the lease expired, unless there is none or the agent has recorded the expiry. */
@@ -23,7 +23,7 @@ export async function watchPodLease(deps: LeaseWatchdogDependencies, signal: Abo
   while (!signal.aborted) {
     await deps.waitForLease(signal);
     if (signal.aborted) return;
-    const isOverdue = ((await deps.readOverdueMs()) ?? 0) > TOLERANCE_MS;
+    const isOverdue = ((await deps.readOverdueMs()) ?? 0) > LEASE_TOLERANCE_MS;
     if (isOverdue && !wasOverdue) deps.killAgent();
     wasOverdue = isOverdue;
     await sleep(deps.clock, CHECK_INTERVAL_MS, signal).catch(() => {});

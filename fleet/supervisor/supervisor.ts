@@ -50,7 +50,7 @@ const firstPauseMs = 500;
 const pauseMaxMs = 15_000;
 /** The restart backoff is reset for a process that ran at least this long. */
 const stableRunMs = 60_000;
-const stopDeadlineMs = 35_000;
+export const STOP_DEADLINE_MS = 35_000;
 
 interface Ports {
   readonly launcher: Launcher;
@@ -59,6 +59,9 @@ interface Ports {
   /** Called when a process has exited by itself, before it is restarted. */
   readonly onCrash?: (() => void) | undefined;
 }
+
+/** What a machine needs to control its processes. */
+export type ProcessControl = Pick<Supervisor, keyof Supervisor>;
 
 export class Supervisor {
   readonly #processes = new Map<string, SupervisedProcess>();
@@ -165,7 +168,7 @@ class SupervisedProcess {
     if (!running) return;
     const finishStop = running.prepareStop && (await running.prepareStop());
     running.kill(signal);
-    const killTimer = this.ports.clock.after(stopDeadlineMs, () => running.kill('SIGKILL'));
+    const killTimer = this.ports.clock.after(STOP_DEADLINE_MS, () => running.kill('SIGKILL'));
     await running.exited;
     killTimer.cancel();
     await finishStop?.();

@@ -46,11 +46,17 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
 /** What an agent in a node's container gets from its surroundings. */
 export type NodeSurroundings = Pick<MachineDependencies, 'logger' | 'ingressProxy' | 'inContainer' | 'onRunning'>;
 
+/** Other work in the agent's process. It starts before the agent, and its cleanups run after the agent's. */
+interface Companion {
+  readonly onStart: (context: ProcessContext) => void;
+}
+
 /** Resolves once the node is registered. */
-export function runNode(options: NodeOptions, surroundings?: NodeSurroundings): Promise<void> {
+export function runNode(options: NodeOptions, surroundings?: NodeSurroundings, companion?: Companion): Promise<void> {
   checkFeatureFlags(options, features);
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('node', options.data, async (context) => {
+    companion?.onStart(context);
     const name = processName(options);
     const isRevoked = (): boolean => readStanding(context.dataDirectory) === 'Revoked';
     if (isRevoked()) throw new Error(`node ${name} was removed from its cluster, so its agent does not start`);

@@ -7,7 +7,7 @@ import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import { machineIds } from './machine-facts.js';
 
 const SETTINGS_FILE = 'site.json';
-const LEASE_FILE = 'pod-lease.json';
+export const LEASE_FILE = 'pod-lease.json';
 export const NEIGHBOR_KEY_FILE = 'neighbor-key.json';
 export const HEALING_FILE = 'healing.json';
 export const siteFiles = [SETTINGS_FILE, LEASE_FILE, NEIGHBOR_KEY_FILE, HEALING_FILE];
@@ -17,6 +17,7 @@ interface BootClock {
   readonly uptimeMs: () => number;
 }
 
+/** A worker's monitor also reads these fields (fleet/supervisor/monitor/monitor-script.ts). */
 interface LeaseFile {
   readonly seconds: number;
   readonly bootId: string | undefined;

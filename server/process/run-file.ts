@@ -26,7 +26,7 @@ export interface RunFile {
   readonly directory?: string;
 }
 
-const nameOf = (dataDirectory: string) => path.join(dataDirectory, 'run.json');
+export const runFileIn = (dataDirectory: string): string => path.join(dataDirectory, 'run.json');
 
 /** The bundle's entry file names every chunk by its content hash, so hashing it covers the whole build. */
 const ownBuild = (): string => hash('sha1', readFileSync(process.argv[1]!));
@@ -40,16 +40,16 @@ export function writeRunFile(
 ): void {
   const own = { pid: process.pid, startTicks: startTicksOf(process.pid) ?? '', build: ownBuild() };
   const whole: RunFile = { ...own, ...run, directory: path.resolve(dataDirectory) };
-  writeFileAtomicSync(nameOf(dataDirectory), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
+  writeFileAtomicSync(runFileIn(dataDirectory), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
 }
 
 export function removeRunFile(dataDirectory: string): void {
-  rmSync(nameOf(dataDirectory), { force: true });
+  rmSync(runFileIn(dataDirectory), { force: true });
 }
 
 /** Returns the run file of a data directory if its process is still alive. */
 export function runningCluster(dataDirectory: string): RunFile | undefined {
-  const run = tryReadJson<RunFile>(nameOf(dataDirectory));
+  const run = tryReadJson<RunFile>(runFileIn(dataDirectory));
   if (run === undefined || isCopied(run, dataDirectory)) return undefined;
   const started = startTicksOf(run.pid);
   // Older versions recorded no start time on macOS.
@@ -60,7 +60,7 @@ export function runningCluster(dataDirectory: string): RunFile | undefined {
 /** The process of a copied file runs the original directory. */
 function isCopied({ directory, pid }: RunFile, dataDirectory: string): boolean {
   if (directory === undefined || !isOtherDirectory(directory, dataDirectory)) return false;
-  return tryReadJson<RunFile>(nameOf(directory))?.pid === pid;
+  return tryReadJson<RunFile>(runFileIn(directory))?.pid === pid;
 }
 
 /** Reads field 22 of /proc/PID/stat. Without /proc, returns the start time that ps(1) reports. */

@@ -15,6 +15,7 @@ export const fleetChecks: readonly Check[] = [
       'features/federation/controller/sites',
       'fleet/enrolment',
       'fleet/rollout',
+      'fleet/supervisor/monitor',
       'node-agent/healing',
       'node-agent/local-api',
       'node-agent/offline',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 
-/** The process that runs `troupe COMMAND` on the machine. */
+/** The process that runs `troupe COMMAND` on the machine. A worker's monitor counts as `troupe run`. */
 export function pidOf(machine: LabMachine, command: 'node' | 'run'): number {
   const namespace = readlinkSync(`/proc/${machine.pid}/ns/pid`);
   const pid = readdirSync('/proc').find((name) => {

@@ -9,6 +9,7 @@ import { installPackage } from '../../../../fleet/rollout/install-package.js';
 import { type PackageManifest, partFile, signManifest } from '../../../../fleet/rollout/package-manifest.js';
 import { packProgram } from '../../../../fleet/rollout/program-archive.js';
 import type { UpgradeOffer, UpgradeReport } from '../../../../fleet/rollout/rollout.js';
+import { readUpgradeState } from '../../../../fleet/rollout/upgrade-state.js';
 import { WorkerUpgrader, type WorkerUpgraderDependencies } from '../../../../fleet/rollout/worker-upgrader.js';
 import { ensureFleetCertificates } from '../../../../fleet/state/fleet-ca.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
@@ -66,7 +67,7 @@ function setUp(t: ExecutionContext) {
     allowsRestart: true,
     trial: (async () => ({ kind: 'crashed', reason: 'it exited' })) as WorkerUpgraderDependencies['tryVersion'],
   };
-  const start = () =>
+  const start = (handOver?: WorkerUpgraderDependencies['handOver']) =>
     new WorkerUpgrader({
       directory,
       clock,
@@ -83,6 +84,7 @@ function setUp(t: ExecutionContext) {
           },
       },
       assertSupportsSettings: () => {},
+      handOver,
       tryVersion: (...args) => {
         seen.trials++;
         return script.trial(...args);
@@ -128,6 +130,20 @@ test('a package is downloaded across broken connections and installed whole, but
   t.is(versions.selection!.current, OLD);
   versions.select(NEW);
   t.is(await follow(), 'Upgraded');
+});
+
+test('a process that cannot run a trial installs the package, and leaves all attempts to its successor', async (t) => {
+  const { data, versions, seen, start, offerOf } = setUp(t);
+  const handedOver = Promise.withResolvers<void>();
+  const handOver = (): Promise<never> => {
+    handedOver.resolve();
+    return new Promise(() => {});
+  };
+  void start(handOver).accept(offerOf());
+  await handedOver.promise;
+  t.truthy(versions.commandOf(NEW));
+  t.deepEqual([seen.trials, readUpgradeState(data).trials], [0, 0]);
+  t.false(seen.reports.some(({ state }) => state === 'Restarting'));
 });
 
 test('a download resumes after a restart, and starts over if a power cut damaged it', async (t) => {

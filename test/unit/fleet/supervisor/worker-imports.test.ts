@@ -32,5 +32,6 @@ async function findImportedPackages(module: string): Promise<string[]> {
 test("neither a worker's supervisor nor its agent imports the API client or a store", async (t) => {
   t.deepEqual(await findImportedPackages('fleet/supervisor/run.js'), []);
   t.deepEqual(await findImportedPackages('server/cluster/node.js'), []);
+  t.deepEqual(await findImportedPackages('fleet/supervisor/monitor/run-monitored-agent.js'), []);
   t.true((await findImportedPackages('server/cluster/host.js')).includes('ioredis'));
 });

@@ -36,7 +36,7 @@ export const scenario: EdgeScenario = {
       `  ${monthMb.toFixed(1)} MB a month for each node: ${JSON.stringify(bytesByPort)}\n${await showSite(hub)}`,
     );
     for (const node of remote)
-      progress.print(`  agent: ${describeMemory(node, 'node')}\n  supervisor: ${describeMemory(node, 'run')}`);
+      progress.print(`  agent: ${describeMemory(node, 'node')}\n  monitor: ${describeMemory(node, 'run')}`);
     await waitUntilProtected(hub, remote, NAMES.length);
     assert.ok(monthMb <= MONTH_MB_MAX, `a node would use ${monthMb.toFixed(1)} MB a month`);
   },

@@ -101,7 +101,7 @@ export const scenario: EdgeScenario = {
     progress.print(`  ${upBytes} bytes up and ${downBytes} down, or ${monthMb.toFixed(1)} MB a month`);
     progress.print(`  the agent counted ${counted(after) - counted(before)} bytes\n${await sites()}`);
     progress.print(`  agent: ${describeMemory(remote[0]!, 'node')}`);
-    progress.print(`  supervisor: ${describeMemory(remote[0]!, 'run')}`);
+    progress.print(`  monitor: ${describeMemory(remote[0]!, 'run')}`);
     // The pods of a node that had been marked as silent would have a new transition time.
     assert.deepEqual([after.ready, await readiness('pods')], [true, podsBefore]);
     assert.ok(monthMb <= MONTH_MB_MAX, `the node would use ${monthMb.toFixed(1)} MB a month`);
