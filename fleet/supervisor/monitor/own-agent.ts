@@ -12,8 +12,11 @@ export interface OwnAgentPorts {
 
 /** Covers everything whose change needs a restart. Node's own flags are left out, because the agent has more of them. */
 export function hashSpecs(specs: readonly ProcessSpec[]): string {
-  const fixed = specs.map(({ followed: _, args, ...rest }) => ({ ...rest, args: args.slice(args.indexOf('node')) }));
-  return hash('sha256', JSON.stringify(fixed));
+  return hash('sha256', JSON.stringify(specs.map(fixedPartOf)));
+}
+
+function fixedPartOf(spec: ProcessSpec): ProcessSpec {
+  return { ...spec, args: spec.args.slice(spec.args.indexOf('node')), followed: undefined };
 }
 
 export class OwnAgent implements ProcessControl {

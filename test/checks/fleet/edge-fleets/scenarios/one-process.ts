@@ -1,6 +1,7 @@
 /**
  * A worker runs one Node.js process, also after a crash, a changed setting, an upgrade and a rollback. An agent that
- * crashes at every start still receives the upgrade that fixes it, and the supervisor runs if Perl does not.
+ * crashes at every start still receives the upgrade that fixes it. The supervisor runs if the agent stalls or Perl
+ * fails.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
@@ -15,6 +16,8 @@ import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import { pidOf } from '../machine-memory.js';
 import { dataOf, selectedOn, startRollout, versionOf, waitForRollout } from '../rollout-checks.js';
 
+const logOf = (worker: LabMachine): string => readFileSync(path.join(dataOf(worker), 'run.log'), 'utf8');
+
 const programOf = (pid: number): string => path.basename(readlinkSync(`/proc/${pid}/exe`));
 
 /** Waits until an agent other than `former` is ready, and `troupe run` is the given program. */
@@ -26,9 +29,10 @@ function waitForAgent(worker: LabMachine, parent: 'perl' | 'node', former?: numb
   });
 }
 
-function breakAgent(worker: LabMachine): void {
+/** Restarts the agent with a script that runs first. */
+function patchAgent(worker: LabMachine, script: string): void {
   const main = path.join(dataOf(worker), 'programs', selectedOn(worker), 'build', 'bundle', 'main.js');
-  writeFileSync(main, `if (process.argv[2] === 'node') throw new Error('broken');\n${readFileSync(main, 'utf8')}`);
+  writeFileSync(main, `if (process.argv[2] === 'node') { ${script} }\n${readFileSync(main, 'utf8')}`);
   process.kill(pidOf(worker, 'node'), 'SIGKILL');
 }
 
@@ -54,8 +58,8 @@ export const scenario: EdgeScenario = {
     });
 
     await progress.step('an agent that crashes at every start is upgraded', async () => {
-      breakAgent(worker);
-      await eventually(() => assert.match(readFileSync(`${dataOf(worker)}/run.log`, 'utf8'), /The supervisor runs/));
+      patchAgent(worker, "throw new Error('broken');");
+      await eventually(() => assert.match(logOf(worker), /The supervisor runs/));
       await startRollout(versionOf('0.9.0'), hub);
       await waitForRollout(hub, 'Complete m2=Upgraded');
       await waitForAgent(worker, 'perl');
@@ -68,7 +72,17 @@ export const scenario: EdgeScenario = {
       assert.match(selectedOn(worker), /^0\.9\.1-/);
     });
 
-    await progress.step('it is rolled back', async () => {
+    await progress.step('the supervisor takes over from an agent that stalls', async () => {
+      const unpatched = pidOf(worker, 'node');
+      patchAgent(worker, "process.on('SIGHUP', () => { for (;;); });");
+      await waitForAgent(worker, 'perl', unpatched);
+      const stalled = pidOf(worker, 'node');
+      process.kill(stalled, 'SIGHUP');
+      await waitForAgent(worker, 'node', stalled);
+      assert.match(logOf(worker), /has not responded for 10 s of CPU time/);
+    });
+
+    await progress.step('the worker is rolled back', async () => {
       await mustRunOn(worker, 'upgrade', 'back');
       await waitForAgent(worker, 'perl');
       assert.match(selectedOn(worker), /^0\.9\.0-/);
