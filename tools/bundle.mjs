@@ -28,6 +28,7 @@ embedScripts('node-agent/network/perl', '.pl');
 embedScripts('node-agent/cgroups/perl', '.pl');
 embedScripts('features/backups/snapshot/perl', '.pl');
 embedScripts('node-agent/dns/standby/perl', '.pl');
+embedScripts('fleet/supervisor/monitor/perl', '.pl');
 
 // The standby DNS server is embedded too, because it may start after an upgrade has replaced the files.
 const standby = await build({

@@ -17,7 +17,7 @@ interface BootClock {
   readonly uptimeMs: () => number;
 }
 
-/** A worker's monitor also reads these fields (fleet/supervisor/monitor/monitor-script.ts). */
+/** A worker's monitor also reads these fields (fleet/supervisor/monitor/perl/monitor.pl). */
 interface LeaseFile {
   readonly seconds: number;
   readonly bootId: string | undefined;

@@ -1,6 +1,6 @@
 /** The monitor's input, and the arguments and variables with which Perl runs it. Pure. */
 import { perlArguments } from '../../../runtime/programs/perl-script.js';
-import { MONITOR_SCRIPT } from './monitor-script.js';
+import { sources } from './perl/sources.mjs';
 
 export interface MonitorPlan {
   /** The agent's command line, further variables, working directory and `oom_score_adj`. */
@@ -44,6 +44,6 @@ export function monitorInvocation(plan: MonitorPlan, next: readonly string[]): M
   const encoded = Buffer.from(fields.join('\0')).toString('hex'); // A variable cannot contain a null byte.
   return {
     args: perlArguments(LOADER, next),
-    environment: { TROUPE_MONITOR: MONITOR_SCRIPT, TROUPE_MONITOR_PLAN: encoded },
+    environment: { TROUPE_MONITOR: sources['monitor.pl'], TROUPE_MONITOR_PLAN: encoded },
   };
 }

@@ -4,6 +4,7 @@ import test from 'ava';
 import { MOUNTING } from '../../../../cli/commands/node-container/engine-machine.js';
 import { sources as snapshots } from '../../../../features/backups/snapshot/perl/sources.mjs';
 import { snapshotScript } from '../../../../features/backups/snapshot/scripts.js';
+import { sources as monitor } from '../../../../fleet/supervisor/monitor/perl/sources.mjs';
 import { sources as cgroups } from '../../../../node-agent/cgroups/perl/sources.mjs';
 import { holderScript } from '../../../../node-agent/dns/standby/call-holder.js';
 import { sources as holder } from '../../../../node-agent/dns/standby/perl/sources.mjs';
@@ -21,7 +22,7 @@ function assemble<Name extends string>(sources: Record<Name, string>, scriptOf: 
   return Object.fromEntries(names.map((name) => [name, scriptOf(name)]));
 }
 
-const files = { ...network, ...cgroups, ...assemble(snapshots, snapshotScript), ...assemble(holder, holderScript) };
+const files = { ...network, ...cgroups, ...monitor, ...assemble(snapshots, snapshotScript), ...assemble(holder, holderScript) };
 
 for (const [name, source] of Object.entries({ ...files, 'engine-machine.ts': MOUNTING }))
   onLinux(`${name} compiles without a warning, and names only system calls of the table`, (t) => {

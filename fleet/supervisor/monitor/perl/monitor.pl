@@ -1,9 +1,6 @@
-/**
- * The Perl script that takes the place of a worker's supervisor, under the same process ID. It runs the agent once and
- * kills it if necessary. Then it executes its own arguments, which start `troupe run` again. `monitor-plan.ts` describes
- * its input, `monitor-link.ts` the agent's signals, and `agent-exit.ts` its result.
- */
-export const MONITOR_SCRIPT: string = String.raw`
+# Takes the place of a worker's supervisor, under the same process ID. It runs the agent once and kills it if
+# necessary. Then it executes its own arguments, which start `troupe run` again. monitor-plan.ts describes its input,
+# monitor-link.ts the agent's signals, and agent-exit.ts its result.
 use strict;
 my ($WNOHANG, $F_SETFD, $O_REPLACE, $TICKS_PER_SECOND, $LINE_BYTES_MAX) = (1, 2, 01101, 100, 65536);
 my (%plan, @command, @environment);
@@ -218,4 +215,3 @@ if ($is_terminated) {
 $ENV{TROUPE_AGENT_EXIT} = join ' ', $cause, $wait_status // 0, $seconds // 0, $plan{failures};
 exec { $ARGV[0] } @ARGV;
 die "failed to start $ARGV[0]: $!\n";
-`;
