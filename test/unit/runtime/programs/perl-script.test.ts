@@ -22,7 +22,13 @@ function assemble<Name extends string>(sources: Record<Name, string>, scriptOf: 
   return Object.fromEntries(names.map((name) => [name, scriptOf(name)]));
 }
 
-const files = { ...network, ...cgroups, ...monitor, ...assemble(snapshots, snapshotScript), ...assemble(holder, holderScript) };
+const files = {
+  ...network,
+  ...cgroups,
+  ...monitor,
+  ...assemble(snapshots, snapshotScript),
+  ...assemble(holder, holderScript),
+};
 
 for (const [name, source] of Object.entries({ ...files, 'engine-machine.ts': MOUNTING }))
   onLinux(`${name} compiles without a warning, and names only system calls of the table`, (t) => {
