@@ -15,7 +15,7 @@ export interface MonitorPlan {
   readonly leaseFile: string;
   readonly bootId: string;
   readonly leaseToleranceMs: number;
-  /** The CPU time that the agent may use without a heartbeat, or 0 for no limit. */
+  /** The CPU time that the agent may use without a heartbeat, or 0 to ignore its heartbeats. */
   readonly stallLimitMs: number;
   readonly silenceSecondsMax: number;
   readonly stopDeadlineMs: number;

@@ -41,7 +41,7 @@ function startMonitor(t: ExecutionContext, script: string, changes: Partial<Moni
     leaseFile: path.join(data, LEASE_FILE),
     bootId: machineIds().bootId!,
     leaseToleranceMs: 0,
-    stallLimitMs: 0,
+    stallLimitMs: 600_000,
     silenceSecondsMax: 600,
     stopDeadlineMs: 600_000,
     failures: 0,
@@ -131,6 +131,10 @@ onLinux(`an agent that loops or blocks without a heartbeat is left to the superv
 onLinux(`an agent that sends heartbeats is left alone${skipped}`, async (t) => {
   const script = 'for i in $(seq 50); do kill -URG $PPID; sleep 0.1; done';
   t.like(await startMonitor(t, script, { silenceSecondsMax: 3 }).exit, { status: 'code 0' });
+});
+
+onLinux(`with --stall-limit off, an agent without heartbeats is left alone${skipped}`, async (t) => {
+  t.like(await startMonitor(t, BRIEF, { stallLimitMs: 0, silenceSecondsMax: 1 }).exit, { status: 'code 0' });
 });
 
 onLinux(`an agent runs although its status cannot be written${skipped}`, async (t) => {

@@ -133,6 +133,7 @@ sub give_up {
 
 # It counts CPU time and checks instead of elapsed time, so that a busy or sleeping machine causes no restart.
 sub check_heartbeat {
+  return if !$plan{stallLimitMs};
   my ($state, $ticks) = (split ' ', read_file("/proc/$agent/task/$agent/stat") =~ s/.*\) //sr)[0, 11];
   my $cpu = $ticks / $TICKS_PER_SECOND;
   my $used = $cpu - $seen_cpu;
@@ -145,7 +146,7 @@ sub check_heartbeat {
   # Loading the program is no stall. A paused virtual machine may charge the whole pause to one thread.
   $stalled_seconds += $used < 1 ? $used : 1 if $heartbeats;
   my $limit = $plan{stallLimitMs} / 1000;
-  return give_up("has not responded for $limit s of CPU time (--stall-limit)") if $limit && $stalled_seconds >= $limit;
+  return give_up("has not responded for $limit s of CPU time (--stall-limit)") if $stalled_seconds >= $limit;
   give_up("has not responded for $plan{silenceSecondsMax} s") if ++$silent_checks >= $plan{silenceSecondsMax};
 }
 
