@@ -29,7 +29,7 @@ export class OwnAgent implements ProcessControl {
 
   async run(specs: readonly ProcessSpec[]): Promise<void> {
     const { writeFiles, requestRestart, fail } = this.ports;
-    // If no start ever matched, requested restarts would repeat for ever. Failures lead to the supervisor.
+    // A mismatch at the start would cause endless restarts. After three failures, the supervisor takes over.
     if (hashSpecs(specs) !== this.startHash) return this.#hasMatched ? requestRestart() : fail();
     this.#hasMatched = true;
     try {
