@@ -87,6 +87,7 @@ export class PartSpecs {
     return this.#controlPlane('gateway', GATEWAY.name, GATEWAY, [
       `--data=${path.resolve(dataDirectory)}`,
       `--api=${joinHostPort(apiHost, ports.api)}`,
+      '--advertise-cluster-ip',
       ...(ports.dashboard === undefined ? [] : [`--dashboard-port=${ports.dashboard}`]),
     ]);
   }

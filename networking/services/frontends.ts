@@ -92,7 +92,7 @@ export function frontendsOf(
     return [
       ...service.clusterIPs.map((address) => {
         const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node, true));
-        const isTaken = isApi(node.api, address, port) && !(node.api.isSpare && frontend.ends.length > 0);
+        const isTaken = isApi(node.api, address, port) && !(node.api.isSpare && leadsElsewhere(frontend));
         return isTaken ? { ...frontend, ends: [node.api!.endpoint] } : frontend;
       }),
       ...(port.nodePort ? node.addresses : []).map((address) => outer('nodePort', address, port.nodePort)),
@@ -138,6 +138,9 @@ function sourcesFor(address: string, ranges: readonly string[] = []): Pick<Front
 
 const isApi = (api: ApiRoute | undefined, address: string, { port }: Port): api is ApiRoute =>
   api?.host === address && api.port === port;
+
+/** The API's endpoint is its own cluster IP if pods reach the gateway only through their node's agent. */
+const leadsElsewhere = ({ address, ends }: Frontend): boolean => ends.some((end) => end.address !== address);
 
 function clusterFrontend(service: ServiceItem, port: Port, address: string, endpoints: ChosenEndpoints): Frontend {
   const isLocal = service.internalPolicy === 'Local';

@@ -72,6 +72,8 @@ export interface ApiFacts extends ApiAccess {
   readonly ports: readonly number[];
   readonly serviceRange: string;
   readonly serviceRange6?: string | undefined;
+  /** If `host` is a loopback address, the endpoint of the API's Service is its cluster IP, which every node serves. */
+  readonly advertisesClusterIp?: boolean | undefined;
   /** Creates those of the objects that are missing. */
   readonly ensure: (objects: readonly Draft[]) => Promise<void>;
 }
@@ -216,11 +218,13 @@ export class ApiServerFactory {
     cleanups.push(() => server.stop(this.caches.isSoleWriter ? 0 : IDLE_GRACE_MS));
     for (const startListener of facts.controls?.listeners ?? []) await startListener?.(server, host);
     const caCertificatePem = trustedPem(certificates.ca);
+    const service = apiServiceOf(serviceRange);
     const location = {
       apiHost: host,
       apiPort: port,
       machineAddress,
-      serviceAddress: apiServiceOf(serviceRange).host,
+      serviceAddress: service.host,
+      podListener: facts.advertisesClusterIp ? { address: service.host, port: service.port } : undefined,
     };
     const known = { caCertificatePem, serviceRange, serviceRange6, ...location };
     await ensure(bootstrapObjects(known));

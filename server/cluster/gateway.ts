@@ -40,6 +40,7 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlag
   readonly apiserverCertExtraSans?: string;
   readonly goawayChance?: number;
   readonly dashboardPort?: number;
+  readonly advertiseClusterIp?: boolean;
 }
 
 const defaultApi = { host: '127.0.0.1', port: 6443 };
@@ -123,7 +124,8 @@ export async function startGateway(
   );
   const { cluster, goawayChance } = options;
   const access = { tokens, certificates, authorization, controls, goawayChance };
-  return container
-    .resolve(ClusterGateway)
-    .start({ ...access, store, host, ports: [port], cluster, serviceRange, serviceRange6 }, context);
+  // Without authorization, pods get no tunnel to the API.
+  const advertisesClusterIp = options.advertiseClusterIp && authorization?.isEnforced;
+  const location = { host, ports: [port], serviceRange, serviceRange6, advertisesClusterIp };
+  return container.resolve(ClusterGateway).start({ ...access, ...location, store, cluster }, context);
 }

@@ -238,6 +238,7 @@ export function defineGateway(program: Command): Command {
     )
     .addOption(authorizationOption('; must match on all gateways'))
     .option('--dashboard-port <port>', 'Serve the dashboard on this port of 127.0.0.1 (default: none)', parsePort)
+    .addOption(new Option('--advertise-cluster-ip').hideHelp()) // For `up --hosts`, whose nodes have its own version.
     .addHelpText(
       'after',
       examples('gateway', ['--bus nats://nats:4222 --store redis://redis:6379 --api 0.0.0.0:6443']),

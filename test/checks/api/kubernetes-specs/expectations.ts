@@ -83,14 +83,3 @@ export const EXPECTATIONS: readonly Expectation[] = [
     cause: 'Two machines are too few for three zones; --zones runs these specs',
   },
 ];
-
-/** In addition, on `troupe up --hosts`. */
-export const DISTRIBUTED_EXPECTATIONS: readonly Expectation[] = [
-  {
-    titles: ['should have Endpoints and EndpointSlices pointing to API Server'],
-    state: 'failed',
-    message: 'Expected at least 1 subset',
-    cause:
-      "A limit of one machine: the gateway listens only on 127.0.0.1, and pods reach it through their node's agent",
-  },
-];

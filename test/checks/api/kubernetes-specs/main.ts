@@ -16,7 +16,7 @@ import { root } from '../../../harness/source-rules.js';
 import { debianRoot } from '../../../harness/platforms/debian-root.js';
 import { NEWER_DOCKER } from '../../../harness/platforms/newer-engine.js';
 import { checkDistributed } from './distributed-target.js';
-import { DISTRIBUTED_EXPECTATIONS, EXPECTATIONS } from './expectations.js';
+import { EXPECTATIONS } from './expectations.js';
 import { judgeSpecs } from './judge-specs.js';
 import { assignZones, prepareLab, targetOf, WORKER_OPTIONS } from './prepare-lab.js';
 import { E2E_TEST, GINKGO } from './programs.js';
@@ -50,14 +50,13 @@ async function main(): Promise<void> {
   const kubectl = await progress.step('Providing kubectl', async () => fromCondaForge('kubectl', KUBECTL));
   const images = await describeImages(specs, progress);
   const run = { e2eTest, ginkgo, kubectl, results: path.join(root, 'build', 'kubernetes-specs', list) };
-  const expectations = [...(values.distributed ? DISTRIBUTED_EXPECTATIONS : []), ...EXPECTATIONS];
   const check = async (target: SpecTarget): Promise<boolean> => {
     rmSync(run.results, { recursive: true, force: true });
     let isPassed = true;
     for (const [name, some] of Map.groupBy(specs, batchOf)) {
       const batch = { ...run, specs: some, results: path.join(run.results, name) };
       const result = await progress.step(`Running ${some.length} specs`, () => runSpecs(target, batch, progress));
-      const verdict = judgeSpecs(some, result, values.zones ? [] : expectations);
+      const verdict = judgeSpecs(some, result, values.zones ? [] : EXPECTATIONS);
       process.stdout.write(`${verdict.lines.join('\n')}\n`);
       isPassed &&= verdict.isPassed;
     }

@@ -6,6 +6,7 @@ import { eventually, until } from '../../../harness/deadlines.js';
 import { tracesOn } from '../../../harness/platforms/engine-traces.js';
 import type { Platform } from '../../../harness/platforms/platform.js';
 import { startUserMachine, type User, type UserMachine } from '../../../harness/platforms/user-machine.js';
+import { offerUsedPort, purgeCopy } from './surroundings.js';
 import { apply, listProcesses, readItems, runShell, WEB_URL, webApplication } from './user-steps.js';
 
 const WAIT_MS = 120_000;
@@ -30,6 +31,9 @@ export const platform: Platform = {
       await apply(user, webApplication(3));
       await untilAllAnswer(user, 3);
     });
+    await progress.step("A pod reaches the endpoint of the API's Service", () => dialApiEndpoint(user));
+    await progress.step('A node port that another program uses', () => offerUsedPort(user));
+    await progress.step('Purging a copy of the data directory', () => purgeCopy(machine));
     await progress.step('Killing each kind of process', () => killProcesses(user));
     await progress.step("Searching the hosts' logs and Events", async () => {
       await until(
@@ -86,6 +90,15 @@ async function untilAllAnswer(user: User, count: number): Promise<void> {
   await until(collect, (size) => size >= count, WAIT_MS);
 }
 
+async function dialApiEndpoint(user: User): Promise<void> {
+  const [pod] = await readPods(user);
+  const fields = 'jsonpath={.endpoints[?(@.conditions.ready==true)].addresses[0]} {.ports[0].port}';
+  const endpoint = await user.troupe('k', 'get', 'endpointslice', 'kubernetes', '-o', fields);
+  const url = `http://${endpoint.trim().replace(' ', ':')}/`;
+  const answer = await user.troupe('k', 'exec', pod!.metadata.name, '--', 'wget', '-qO-', url).catch(String);
+  assert.match(answer, /400 Bad Request/); // The gateway's answer to a request without TLS.
+}
+
 const configMap = (name: string): object => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
 
 async function killProcesses(user: User): Promise<void> {
@@ -135,7 +148,13 @@ async function powerOffNode({ user, docker }: UserMachine): Promise<void> {
   await until(readData, (text) => text === 'start\n', WAIT_MS);
   await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '10s');
   assert.deepEqual(await docker.listContainers({ filters: { label: ['io.troupe.node=node-3'] } }), []);
-  await until(readData, (text) => text === 'start\nstart\n', WAIT_MS);
+  await until(readData, (text) => text === 'start\n'.repeat(2), WAIT_MS);
+  await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '5s');
+  await until(readData, (text) => text === 'start\n'.repeat(3), WAIT_MS);
+  const readRestarts = (): Promise<string> =>
+    user.troupe('k', 'get', 'pod', 'db', '-o', 'jsonpath={.status.containerStatuses[0].restartCount}');
+  await until(readRestarts, (count) => Number(count) === 2, WAIT_MS);
+  assert.doesNotMatch(await user.troupe('problems').catch(String), /crash/i);
 }
 
 function databaseOn(node: string): object {

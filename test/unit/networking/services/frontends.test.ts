@@ -53,6 +53,12 @@ test('the API Service routes to the local API endpoint, unless that is only a fa
   t.deepEqual(other?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
+test('the API Service routes to the fallback if its only endpoint is its own cluster IP', (t) => {
+  const api = { host: '10.96.0.5', port: 80, endpoint: { address: '10.200.0.1', port: 6_443 }, isSpare: true };
+  const [front] = frontendsOf(plain, [ends({ addresses: [api.host] })], { ...place, api });
+  t.deepEqual(front?.ends, [api.endpoint]);
+});
+
 test("a node port routes to the host-network endpoint at the node's own address, like to any other", (t) => {
   const slices = [ends({ ...here, addresses: place.addresses }, {})];
   const targets = (service: ServiceItem) => frontendsOf(service, slices, place)[0]!.ends.map(({ address }) => address);
