@@ -94,9 +94,9 @@ async function dialApiEndpoint(user: User): Promise<void> {
   const [pod] = await readPods(user);
   const fields = 'jsonpath={.endpoints[?(@.conditions.ready==true)].addresses[0]} {.ports[0].port}';
   const endpoint = await user.troupe('k', 'get', 'endpointslice', 'kubernetes', '-o', fields);
-  const url = `http://${endpoint.trim().replace(' ', ':')}/`;
-  const answer = await user.troupe('k', 'exec', pod!.metadata.name, '--', 'wget', '-qO-', url).catch(String);
-  assert.match(answer, /400 Bad Request/); // The gateway's answer to a request without TLS.
+  assert.equal(endpoint.trim(), '10.96.0.1 443');
+  // The gateway closes a connection that does not begin with TLS. Without a route, the command would time out.
+  await user.troupe('k', 'exec', pod!.metadata.name, '--', 'sh', '-c', `echo plain text | timeout 20 nc ${endpoint}`);
 }
 
 const configMap = (name: string): object => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
