@@ -7,10 +7,17 @@ import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import type { Committed } from '../views/type-cache.js';
 
+/** An object that is only in the store. */
+export interface ReleasedState {
+  readonly createdMs: number;
+  /** Resolves with undefined if it has been deleted since. Rejects if the store is unavailable. */
+  read(): Promise<CacheEntry | undefined>;
+}
+
 export interface ActorStates {
   readonly type: string;
   readonly definition: KindDefinition;
-  /** The number of objects in memory. */
+  /** The number of objects, as far as they are loaded. */
   readonly size?: number;
 
   /** Returns the object as last committed, if it is in memory. */
@@ -30,4 +37,10 @@ export interface ActorStates {
 
   /** Rereads a key whose state in memory no longer matches the store. */
   reload?(key: ObjectKey): Promise<void>;
+
+  /** Called when an actor has no more messages. The states may then leave its object to the store. */
+  release?(key: ObjectKey): void;
+
+  /** Returns the objects that `entries` omits for that reason. */
+  released?(): Iterable<ReleasedState>;
 }

@@ -178,7 +178,7 @@ export class AdminReports {
       const { revision, resourceVersion, bytes } = entry;
       return { revision, resourceVersion, bytes: bytes.length };
     }
-    return states instanceof OwnedStates && !states.isLoaded ? 'not loaded yet' : 'absent';
+    return states instanceof OwnedStates && !states.isInMemory(key) ? 'not loaded yet' : 'absent';
   }
 
   #owned(address: string, type: string, slot: number, token: OwnerToken) {

@@ -2,7 +2,7 @@
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { HostMembership } from '../shards/host-membership.js';
-import type { SnapshotStore } from '../snapshots/snapshot-store.js';
+import { type SnapshotStore, StoreUnavailableError } from '../snapshots/snapshot-store.js';
 
 export interface IndexKeeperDependencies {
   readonly store: Pick<SnapshotStore, 'ensureIndex'>;
@@ -40,13 +40,18 @@ export class IndexKeeper {
   }
 
   async #check(): Promise<void> {
-    const { store, logger, ownedTypes } = this.dependencies;
+    const { store, ownedTypes } = this.dependencies;
     for (const type of ownedTypes()) {
       if (this.#isStopped || this.#hasEarlierPeer()) return;
-      await store.ensureIndex?.(type).catch(({ message }: Error) => {
-        logger.debug({ type, error: message }, 'failed to build an index; retrying');
-      });
+      await store.ensureIndex?.(type).catch((error: Error) => this.#report(type, error));
     }
+  }
+
+  #report(type: string, error: Error): void {
+    // An outage fails the check of every type, and is reported elsewhere.
+    const level = error instanceof StoreUnavailableError ? 'debug' : 'warn';
+    const message = 'failed to build an index; until it exists, a takeover reads all objects of the type';
+    this.dependencies.logger[level]({ type, error: error.message }, message);
   }
 
   /** The next commit of such a host would invalidate the index. */

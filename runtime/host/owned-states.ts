@@ -2,15 +2,18 @@
  * The states of one shard's actors, for the duration of one claim. While the shard is loading, a message for a key that
  * has not arrived yet reads that key separately. No other host can write to the shard once it is claimed, so the first
  * value wins: a loaded page never replaces what a message has read or written in the meantime.
+ *
+ * An Event is in memory only while its actor has messages, because most Events get none between creation and expiry.
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import { encodedCreationMs } from '../../schemas/meta/encoded-creation-time.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { SnapshotStore, StoredSnapshot } from '../snapshots/snapshot-store.js';
 import type { StorePart } from '../snapshots/store-part.js';
 import type { ParsedRing } from '../views/parsed-ring.js';
 import type { CacheEntry, ResourceCache } from '../views/resource-cache.js';
 import type { Committed } from '../views/type-cache.js';
-import type { ActorStates } from './actor-states.js';
+import type { ActorStates, ReleasedState } from './actor-states.js';
 import { OwnedEntry, type OwnedState } from './owned-entry.js';
 
 export interface OwnedStatesDependencies {
@@ -20,10 +23,14 @@ export interface OwnedStatesDependencies {
   readonly view: (type: string) => ResourceCache | undefined;
 }
 
+/** All that is kept of a released object. V8 stores a whole number of seconds without an allocation. */
+type CreationSeconds = number;
+
 export class OwnedStates implements ActorStates {
   readonly type: string;
   /** While the shard is loading, null marks a key that is known not to exist. */
-  readonly #entries = new Map<ObjectKey, CacheEntry | null>();
+  readonly #entries = new Map<ObjectKey, CacheEntry | CreationSeconds | null>();
+  readonly #releases: boolean;
   #isLoaded = false;
 
   constructor(
@@ -31,26 +38,40 @@ export class OwnedStates implements ActorStates {
     private readonly dependencies: OwnedStatesDependencies,
   ) {
     this.type = definition.type;
+    this.#releases = this.type === 'events';
   }
 
   get size(): number {
     return this.#entries.size;
   }
 
-  get isLoaded(): boolean {
-    return this.#isLoaded;
+  get(key: ObjectKey): CacheEntry | undefined {
+    const held = this.#entries.get(key);
+    return held === null || typeof held === 'number' ? undefined : held;
   }
 
-  get(key: ObjectKey): CacheEntry | undefined {
-    return this.#entries.get(key) ?? undefined;
+  /** Whether `get` is accurate for the key. */
+  isInMemory(key: ObjectKey): boolean {
+    const held = this.#entries.get(key);
+    return held === undefined ? this.#isLoaded : typeof held !== 'number';
   }
 
   *entries(): Iterable<CacheEntry> {
-    for (const entry of this.#entries.values()) if (entry) yield entry;
+    for (const entry of this.#entries.values()) if (entry && typeof entry !== 'number') yield entry;
+  }
+
+  release(key: ObjectKey): void {
+    const entry = this.#releases ? this.get(key) : undefined;
+    if (entry) this.#entries.set(key, creationSecondsOf(entry.bytes));
+  }
+
+  *released(): Iterable<ReleasedState> {
+    for (const [key, held] of this.#entries)
+      if (typeof held === 'number') yield { createdMs: held * 1_000, read: () => this.#fetch(key) };
   }
 
   loadIfMissing(key: ObjectKey): Promise<void> | undefined {
-    return this.#isLoaded || this.#entries.has(key) ? undefined : this.#read(key);
+    return this.isInMemory(key) ? undefined : this.#read(key);
   }
 
   reload(key: ObjectKey): Promise<void> {
@@ -59,16 +80,26 @@ export class OwnedStates implements ActorStates {
   }
 
   async #read(key: ObjectKey): Promise<void> {
+    const entry = await this.#fetch(key);
+    if (this.#entries.has(key) && this.isInMemory(key)) return; // The shard load delivered the key first.
+    if (entry) this.#entries.set(entry.key, entry);
+    else this.#markAbsent(key);
+  }
+
+  async #fetch(key: ObjectKey): Promise<CacheEntry | undefined> {
     const snapshot = await this.dependencies.store.get(this.type, key);
-    if (this.#entries.has(key)) return; // The shard load delivered the key first.
-    if (snapshot) this.addLoaded(snapshot);
-    else if (!this.#isLoaded) this.#entries.set(key, null);
+    return snapshot ? this.#entryOf(snapshot) : undefined;
+  }
+
+  #markAbsent(key: ObjectKey): void {
+    if (this.#isLoaded) this.#entries.delete(key);
+    else this.#entries.set(key, null);
   }
 
   /** Adds a loaded snapshot, unless its key is already known. */
   addLoaded(snapshot: StoredSnapshot): void {
     if (this.#entries.has(snapshot.key)) return;
-    this.#entries.set(snapshot.key, this.#findShared(snapshot) ?? this.#entry(snapshot));
+    this.#entries.set(snapshot.key, this.#releases ? creationSecondsOf(snapshot.bytes) : this.#entryOf(snapshot));
   }
 
   /** Like `addLoaded`, for an entry of a cache that has every commit from before the claim. */
@@ -84,7 +115,7 @@ export class OwnedStates implements ActorStates {
 
   /** Replaces the held entry with the cache's if both are the same revision, so that the bytes are kept only once. */
   share(entry: CacheEntry): void {
-    if (isSameRevision(this.#entries.get(entry.key) ?? undefined, entry)) this.#entries.set(entry.key, entry);
+    if (isSameRevision(this.get(entry.key), entry)) this.#entries.set(entry.key, entry);
   }
 
   applyCommits(commits: readonly Committed[]): readonly (CacheEntry | undefined)[] {
@@ -93,21 +124,23 @@ export class OwnedStates implements ActorStates {
       const { storeGeneration, revision, object } = commit;
       const entry = this.#entry({ key: commit.key!, storeGeneration, revision, bytes: commit.bytes! }, object);
       if (commit.kind === 'put') this.#entries.set(entry.key, entry);
-      else if (this.#isLoaded) this.#entries.delete(entry.key);
-      else this.#entries.set(entry.key, null);
+      else this.#markAbsent(entry.key);
       return entry;
     });
   }
 
-  #findShared({ key, storeGeneration, revision }: StoredSnapshot): CacheEntry | undefined {
-    const held = this.dependencies.view(this.type)?.get(key);
-    return isSameRevision(held, { storeGeneration, revision }) ? held : undefined;
+  /** Returns the cache's entry if that has the same revision. */
+  #entryOf(snapshot: StoredSnapshot): CacheEntry {
+    const shared = this.dependencies.view(this.type)?.get(snapshot.key);
+    return isSameRevision(shared, snapshot) ? shared : this.#entry(snapshot);
   }
 
   #entry(state: OwnedState, object?: Committed['object']): OwnedEntry {
     return new OwnedEntry(state, this.definition, this.dependencies.parsed, object);
   }
 }
+
+const creationSecondsOf = (bytes: Uint8Array): CreationSeconds => Math.floor(encodedCreationMs(bytes) / 1_000);
 
 function isSameRevision(
   a: CacheEntry | undefined,

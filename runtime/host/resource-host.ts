@@ -28,7 +28,7 @@ import {
   UnknownOutcomeError,
 } from '../snapshots/snapshot-store.js';
 import type { CacheEntry } from '../views/resource-cache.js';
-import type { ActorStates } from './actor-states.js';
+import type { ActorStates, ReleasedState } from './actor-states.js';
 import { AskRecords, RejectedAsks } from './ask-records.js';
 import type { GroupCommit } from './group-commit.js';
 import { LiveResourceContext, MovedError, StaleStateError } from './live-resource-context.js';
@@ -200,10 +200,19 @@ export class ResourceHost {
     return this.#served.get(type)?.[slot]?.states;
   }
 
-  /** Yields the type's objects in all shards that this host serves. */
+  /** Yields the type's objects in all shards that this host serves, as far as they are in memory. */
   *owned(type: string): Iterable<CacheEntry> {
-    for (const states of new Set(this.#served.get(type)?.map((shard) => shard?.states)))
-      if (states) yield* states.entries();
+    for (const states of this.#statesOf(type)) yield* states.entries();
+  }
+
+  /** Like `owned`, but includes the objects that are only in the store. */
+  *ownedOrReleased(type: string): Iterable<CacheEntry | ReleasedState> {
+    yield* this.owned(type);
+    for (const states of this.#statesOf(type)) yield* states.released?.() ?? [];
+  }
+
+  #statesOf(type: string): Set<ActorStates> {
+    return new Set(this.#served.get(type)?.flatMap((shard) => shard?.states ?? []));
   }
 
   /** Returns the number of queued and running messages of each actor in a shard, by address. */
@@ -380,13 +389,14 @@ export class ResourceHost {
       if (ask.from === 'user') this.#pendingFromUsers--;
       const next = mailbox.queue.shift();
       if (next) next();
-      else this.#evict(shard, ask.address);
+      else this.#evict(shard, ask);
     }
     return this.#shed(shard, ask, busyError);
   }
 
-  #evict(shard: ServedShard, address: string): void {
-    shard.mailboxes.delete(address);
+  #evict(shard: ServedShard, ask: Ask): void {
+    shard.mailboxes.delete(ask.address);
+    shard.states.release?.(keyOfAsk(shard.states, ask));
     if (shard.mailboxes.size === 0) shard.onIdle?.();
   }
 

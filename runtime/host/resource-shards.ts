@@ -137,7 +137,9 @@ export class ResourceShards implements ShardServer {
     try {
       await loadShardsFromCache(await cache, loading, slotOf);
       return true;
-    } catch {
+    } catch (error) {
+      const fields = { type, error: (error as Error).message };
+      this.dependencies.logger.warn(fields, 'failed to load shards through the cache; reading them from the store');
       return false;
     } finally {
       release();

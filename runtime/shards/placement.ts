@@ -23,6 +23,12 @@ const SCHEDULER_COST = 1 / 4;
 const schedulerHostOf = (hosts: readonly string[]): string | undefined =>
   firstRanked(hosts, 'bidder', 0, new Map([['bidder#0', podsHome]]));
 
+/** Returns the host that should run the scheduler, and the one that would succeed it. */
+export function schedulerCandidatesOf(hosts: readonly string[]): readonly (string | undefined)[] {
+  const first = schedulerHostOf(hosts);
+  return [first, schedulerHostOf(hosts.filter((host) => host !== first))];
+}
+
 export class Placement {
   /** By list of hosts, then by family and count. Every round ranks all shards, and the hosts seldom change. */
   readonly #spreads = new Map<string, Map<string, readonly string[]>>();

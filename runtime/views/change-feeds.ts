@@ -43,6 +43,7 @@ const METADATA: Channel = { subjectOf: metadataSubject, decode: decodeMetadataMe
 export class ChangeFeeds implements Freshness {
   readonly store: FeedStore;
   readonly directReads: DirectReads;
+  readonly logger: Logger;
   readonly #feeds = new Map<string, ChangeFeed>();
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #feedDependencies: ChangeFeedDependencies;
@@ -68,6 +69,7 @@ export class ChangeFeeds implements Freshness {
   ) {
     const { store, clock, random, turn, logger } = ports;
     this.store = store;
+    this.logger = logger;
     const newest = new NewestReader(store, clock, turn);
     this.#feedDependencies = {
       store,

@@ -4,7 +4,8 @@
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Clock } from '../process/clock.js';
-import type { LogEntry } from '../snapshots/snapshot-store.js';
+import type { Logger } from '../process/logger.js';
+import { type LogEntry, StoreUnavailableError } from '../snapshots/snapshot-store.js';
 import { namespaceOfKey } from '../snapshots/store-part.js';
 import type { DirectReads } from './direct-reads.js';
 import { SoleWriterFreshness } from './freshness.js';
@@ -14,6 +15,7 @@ import { TypeCache, type TypeCacheDependencies } from './type-cache.js';
 export interface NamespaceListsDependencies {
   readonly store: FeedStore;
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly generations: Pick<DirectReads, 'seenGeneration' | 'noteGeneration'>;
   readonly cache: TypeCacheDependencies;
 }
@@ -47,8 +49,15 @@ export class NamespaceLists {
   async read(definition: KindDefinition, query: NamespaceQuery): Promise<TypeCache | undefined> {
     const { namespace, continuedVersion } = query;
     if (continuedVersion !== undefined) return this.#kept.get(nameOf(definition.type, namespace, continuedVersion));
-    // The cache knows how to wait for a failover, and reports what it cannot overcome.
-    return this.#load(definition, query).catch(() => undefined);
+    try {
+      return await this.#load(definition, query);
+    } catch (error) {
+      // The cache knows how to wait for a failover, and reports what it cannot overcome.
+      const fields = { type: definition.type, namespace, error: (error as Error).message };
+      const level = error instanceof StoreUnavailableError ? 'debug' : 'warn';
+      this.dependencies.logger[level](fields, 'failed to list a namespace from the index; loading the whole type');
+      return undefined;
+    }
   }
 
   /** Call it when the process has loaded the type's cache. */

@@ -86,6 +86,7 @@ export class TypeCaches implements ResourceCaches {
       new NamespaceLists({
         store: options.feeds.unroutedStore,
         clock,
+        logger: options.feeds.logger,
         generations: options.feeds.directReads,
         cache: this.#cacheDependencies,
       });

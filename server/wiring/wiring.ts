@@ -236,7 +236,7 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   });
   provide(container, EventExpiry, () => {
     return new EventExpiry(container.resolve(ComponentClients).clientFor('event-expiry'), clock, () =>
-      container.resolve(ResourceHost).owned('events'),
+      container.resolve(ResourceHost).ownedOrReleased('events'),
     );
   });
 }

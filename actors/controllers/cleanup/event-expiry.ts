@@ -4,13 +4,14 @@
  * seconds.
  */
 import type { Event } from '../../../schemas/meta/object.js';
-import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import { encodedCreationMs } from '../../../schemas/meta/encoded-creation-time.js';
+import { parseTime } from '../../../schemas/meta/time.js';
+import type { ReleasedState } from '../../../runtime/host/actor-states.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { inBatches } from '../in-batches.js';
 import { unlessGone } from '../write-errors.js';
-import { bufferOf } from '../../../schemas/meta/buffer-of.js';
 
 /** kube-apiserver's --event-ttl. */
 const EVENT_TTL_MS = 3_600_000;
@@ -18,8 +19,8 @@ const ROUND_MS = 30_000;
 /** Events per batch. This bounds how long the scan blocks the process. */
 const SCAN_BATCH_MAX = 1_000;
 const NEXT_CHECK_MS = 50;
-const CREATED = Buffer.from('"creationTimestamp":"');
-const TIME_LENGTH = '2026-01-01T00:00:00Z'.length;
+
+type OwnedEvent = CacheEntry | ReleasedState;
 
 export class EventExpiry {
   #timer: Timer | undefined;
@@ -29,7 +30,7 @@ export class EventExpiry {
   constructor(
     private readonly client: ResourceClient,
     private readonly clock: Clock,
-    private readonly owned: () => Iterable<CacheEntry>,
+    private readonly owned: () => Iterable<OwnedEvent>,
   ) {}
 
   start(): void {
@@ -45,38 +46,38 @@ export class EventExpiry {
     if (!this.#isStopped) this.#timer = this.clock.after(ms, act);
   }
 
-  async #sweep(events: Iterator<CacheEntry>): Promise<void> {
-    const { expired, isLast } = this.#nextExpired(events);
-    const forget = ({ key, uid, resourceVersion }: CacheEntry) =>
-      unlessGone(this.client.delete('events', key, { preconditions: { uid, resourceVersion } }, { isExpiry: true }));
-    await inBatches(expired, forget).catch(() => undefined); // The next scan retries failed deletes.
+  async #sweep(events: Iterator<OwnedEvent>): Promise<void> {
+    const oldestMs = this.clock.now() - EVENT_TTL_MS;
+    const { old, isLast } = nextCreatedBy(oldestMs, events);
+    // The next scan retries failed deletes.
+    await inBatches(old, (event) => this.#deleteUnlessSeenAfter(oldestMs, event)).catch(() => undefined);
     if (isLast) this.start();
     else this.#schedule(NEXT_CHECK_MS, () => void this.#sweep(events));
   }
 
-  #nextExpired(events: Iterator<CacheEntry>): { expired: CacheEntry[]; isLast: boolean } {
-    const oldestMs = this.clock.now() - EVENT_TTL_MS;
-    const oldest = formatTime(oldestMs);
-    const expired: CacheEntry[] = [];
-    for (let i = 0; i < SCAN_BATCH_MAX; i++) {
-      const { done, value: entry } = events.next();
-      if (done) return { expired, isLast: true };
-      // Most Events were created too recently, which can be checked without parsing them.
-      if (createdAt(entry.bytes) <= oldest && lastSeen(entry.object as Event) <= oldestMs) expired.push(entry);
-    }
-    return { expired, isLast: false };
+  async #deleteUnlessSeenAfter(oldestMs: number, event: OwnedEvent): Promise<void> {
+    const entry = 'read' in event ? await event.read() : event;
+    if (!entry || lastSeen(entry.object as Event) > oldestMs) return;
+    const { key, uid, resourceVersion } = entry;
+    await unlessGone(
+      this.client.delete('events', key, { preconditions: { uid, resourceVersion } }, { isExpiry: true }),
+    );
   }
+}
+
+/** Most Events were created too recently, which can be checked without reading or parsing them. */
+function nextCreatedBy(oldestMs: number, events: Iterator<OwnedEvent>): { old: OwnedEvent[]; isLast: boolean } {
+  const old: OwnedEvent[] = [];
+  for (let i = 0; i < SCAN_BATCH_MAX; i++) {
+    const { done, value: event } = events.next();
+    if (done) return { old, isLast: true };
+    if (('read' in event ? event.createdMs : encodedCreationMs(event.bytes)) <= oldestMs) old.push(event);
+  }
+  return { old, isLast: false };
 }
 
 /** Returns the Event's latest timestamp, in milliseconds since the epoch. */
 function lastSeen({ metadata, lastTimestamp, eventTime, series }: Event): number {
   const times = [metadata.creationTimestamp, lastTimestamp, eventTime, series?.lastObservedTime];
   return Math.max(...times.map((time) => (time ? parseTime(String(time)) || 0 : 0)));
-}
-
-/** Extracts `creationTimestamp` in its wire format, which sorts chronologically. Returns '' if it is not found. */
-function createdAt(bytes: Uint8Array): string {
-  const buffer = bufferOf(bytes);
-  const at = buffer.indexOf(CREATED);
-  return at < 0 ? '' : buffer.toString('latin1', at + CREATED.length, at + CREATED.length + TIME_LENGTH);
 }

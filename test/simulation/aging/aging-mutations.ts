@@ -24,7 +24,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     '',
   ],
   ['a deleted node keeps its link', 'runtime/host/actor-host', 'isOrphan && activation.wasOrphan', 'false'],
-  ['Events never expire', 'actors/controllers/cleanup/event-expiry', 'expired.push(entry)', ''],
+  ['Events never expire', 'actors/controllers/cleanup/event-expiry', 'old.push(event)', ''],
   ['changes never expire', BUDGET, 'limits.windowAgeMs', 'Infinity'],
   ['changes expire early', BUDGET, 'limits.windowAgeMs', 'SWEEP_MS'],
   ['change windows have no budget', BUDGET, 'this.#bytes > this.bytesMax', 'false'],

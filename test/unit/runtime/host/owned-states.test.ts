@@ -23,9 +23,9 @@ const stored = (name: string, revision: number, note = ''): StoredSnapshot => ({
   bytes: encodeCanonical(object(name, note)),
 });
 
-function someStates(inStore: readonly StoredSnapshot[] = [], view?: Partial<ResourceCache>) {
+function someStates(inStore: readonly StoredSnapshot[] = [], view?: Partial<ResourceCache>, type = 'configmaps') {
   const get = async (_type: string, key: string) => inStore.find((snapshot) => snapshot.key === key);
-  return new OwnedStates(kindByType('configmaps')!, {
+  return new OwnedStates(kindByType(type)!, {
     store: { get } as unknown as SnapshotStore,
     parsed: new ParsedRing(2, new ManualClock()),
     view: () => view as ResourceCache | undefined,
@@ -91,4 +91,29 @@ test('an entry does not refer to the buffer that its bytes came from', (t) => {
   states.applyCommits([commit]);
   commit.bytes.fill(0);
   t.is(states.get('default/a')?.labels?.['note'], 'kept');
+});
+
+test('an Event is in memory only from a message until its release, and no late page replaces it', async (t) => {
+  const inStore = [stored('a', 3)];
+  const states = someStates(inStore, undefined, 'events');
+  states.addLoaded(stored('a', 3));
+  t.deepEqual([states.size, [...states.entries()]], [1, []]);
+  await states.loadIfMissing('default/a');
+  t.is(states.get('default/a')?.revision, 3);
+  states.applyCommits([put('a', 9, 'new')]);
+  inStore[0] = stored('a', 9, 'new');
+  states.release('default/a');
+  states.addLoaded(stored('a', 3));
+  states.markLoaded();
+  t.deepEqual([states.size, [...states.entries()]], [1, []]);
+  t.is((await [...states.released()][0]!.read())?.revision, 9);
+  await states.loadIfMissing('default/a');
+  t.is(states.get('default/a')?.revision, 9);
+});
+
+test('other objects stay in memory after their messages', (t) => {
+  const states = someStates();
+  states.applyCommits([put('a', 9, 'new')]);
+  states.release('default/a');
+  t.is(states.get('default/a')?.revision, 9);
 });
