@@ -92,9 +92,9 @@ async function untilAllAnswer(user: User, count: number): Promise<void> {
 
 async function dialApiEndpoint(user: User): Promise<void> {
   const [pod] = await readPods(user);
-  const fields = 'jsonpath={.endpoints[?(@.conditions.ready==true)].addresses[0]} {.ports[0].port}';
-  const endpoint = await user.troupe('k', 'get', 'endpointslice', 'kubernetes', '-o', fields);
-  assert.equal(endpoint.trim(), '10.96.0.1 443');
+  const { endpoints, ports } = JSON.parse(await user.troupe('k', 'get', 'endpointslice', 'kubernetes', '-o', 'json'));
+  assert.deepEqual(endpoints, [{ addresses: ['10.96.0.1'], conditions: { ready: true } }]);
+  const endpoint = `${endpoints[0].addresses[0]} ${ports[0].port}`;
   // The gateway closes a connection that does not begin with TLS. Without a route, the command would time out.
   await user.troupe('k', 'exec', pod!.metadata.name, '--', 'sh', '-c', `echo plain text | timeout 20 nc ${endpoint}`);
 }
@@ -151,9 +151,10 @@ async function powerOffNode({ user, docker }: UserMachine): Promise<void> {
   await until(readData, (text) => text === 'start\n'.repeat(2), WAIT_MS);
   await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '5s');
   await until(readData, (text) => text === 'start\n'.repeat(3), WAIT_MS);
-  const readRestarts = (): Promise<string> =>
-    user.troupe('k', 'get', 'pod', 'db', '-o', 'jsonpath={.status.containerStatuses[0].restartCount}');
-  await until(readRestarts, (count) => Number(count) === 2, WAIT_MS);
+  const readRestarts = async (): Promise<number | undefined> =>
+    (JSON.parse(await user.troupe('k', 'get', 'pod', 'db', '-o', 'json')) as Pod).status?.containerStatuses?.[0]
+      ?.restartCount;
+  await until(readRestarts, (count) => count === 2, WAIT_MS);
   assert.doesNotMatch(await user.troupe('problems').catch(String), /crash/i);
 }
 
