@@ -94,7 +94,7 @@ async function dialApiEndpoint(user: User): Promise<void> {
   const [pod] = await readPods(user);
   const { endpoints, ports } = JSON.parse(await user.troupe('k', 'get', 'endpointslice', 'kubernetes', '-o', 'json'));
   assert.deepEqual(endpoints, [{ addresses: ['10.96.0.1'], conditions: { ready: true } }]);
-  const endpoint = `${endpoints[0].addresses[0]} ${ports[0].port}`;
+  const endpoint = `${endpoints[0]!.addresses[0]} ${ports[0].port}`;
   // The gateway closes a connection that does not begin with TLS. Without a route, the command would time out.
   await user.troupe('k', 'exec', pod!.metadata.name, '--', 'sh', '-c', `echo plain text | timeout 20 nc ${endpoint}`);
 }
