@@ -24,6 +24,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   network: async () => (await import('./benchmarks/network.js')).network,
   edge: async () => (await import('./benchmarks/ingress-proxy.js')).ingressProxy,
   start: async () => (await import('./benchmarks/start.js')).start,
+  client: async () => (await import('./benchmarks/client.js')).client,
   'test-cluster': async () => (await import('./benchmarks/test-cluster.js')).testCluster,
   objects: async () => (await import('./benchmarks/objects.js')).manyObjects,
   definitions: async () => (await import('./benchmarks/definitions.js')).manyDefinitions,

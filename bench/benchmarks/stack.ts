@@ -1,7 +1,10 @@
 /**
- * Measures the time from `troupe stack deploy` until five services are ready, with new volumes. The baseline is
- * `docker compose up --wait`. The two alternate, each on its own Docker Engine.
+ * Measures the time from `troupe stack deploy` until five services are ready, with new volumes, and then of an update
+ * of one service. The baseline is `docker compose up --wait`.
+ * The two alternate, each on its own Docker Engine.
  */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { Progress } from '../../server/process/progress.js';
 import { findCompose } from '../../test/harness/programs/real-compose.js';
 import { whyNoServers } from '../../test/harness/fixtures/server-images.js';
@@ -12,7 +15,18 @@ import { withPlatforms } from '../../test/checks/applications/stacks/platforms.j
 import { median } from '../harness/distribution.js';
 import { type Figure, ms } from '../harness/report.js';
 
-const name = 'Time until a stack of five services is ready';
+const NAMES = {
+  deployMs: 'Time until a stack of five services is ready',
+  updateMs: 'Time until one changed service of that stack is ready',
+};
+
+type Times = Readonly<Record<keyof typeof NAMES, number>>;
+
+interface Round {
+  readonly compose: Times;
+  readonly troupe: Times;
+}
+
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
 
 function whyNot(): string | undefined {
@@ -22,39 +36,58 @@ function whyNot(): string | undefined {
 
 export async function stack(say: (text: string) => void): Promise<readonly Figure[]> {
   const note = whyNot();
-  if (note) return [{ name, value: 'skipped', note }];
-  const results: { composeMs: number; troupeMs: number }[] = [];
-  await withPlatforms(['compose', 'troupe'], new Progress(), async ([compose, troupe]) => {
+  if (note) return [{ name: NAMES.deployMs, value: 'skipped', note }];
+  const results: Round[] = [];
+  await withPlatforms(['compose', 'troupe'], new Progress(), async (platforms) => {
     for (let round = 0; round <= rounds; round++) {
-      const [composeMs, troupeMs] = [await timeDeployment(compose!), await timeDeployment(troupe!)];
-      say(`${round === 0 ? 'warm-up' : `round ${round}`}: Compose ${ms(composeMs)}, Troupe ${ms(troupeMs)}`);
-      if (round > 0) results.push({ composeMs, troupeMs });
+      const [compose, troupe] = [await timeStack(platforms[0]!), await timeStack(platforms[1]!)];
+      say(`${round === 0 ? 'warm-up' : `round ${round}`}: Compose ${describe(compose)}, Troupe ${describe(troupe)}`);
+      if (round > 0) results.push({ compose, troupe });
     }
   });
-  const ratios = results.map(({ composeMs, troupeMs }) => troupeMs / composeMs);
-  return [
-    {
-      name,
-      value: ms(median(results.map(({ troupeMs }) => troupeMs))),
-      limit: `${ms(median(results.map(({ composeMs }) => composeMs)))} (docker compose up --wait)`,
-      ratio: median(ratios),
-      note: `ratios from ${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}; the target is 1.5`,
-    },
-  ];
+  return [figureOf('deployMs', results), figureOf('updateMs', results)];
 }
 
-/** Rejects unless the stack answers right after the command, so that returning early gains nothing. */
-async function timeDeployment(platform: Platform): Promise<number> {
+const describe = ({ deployMs, updateMs }: Times): string => `${ms(deployMs)} and ${ms(updateMs)}`;
+
+function figureOf(step: keyof Times, results: readonly Round[]): Figure {
+  const ratios = results.map(({ compose, troupe }) => troupe[step] / compose[step]);
+  return {
+    name: NAMES[step],
+    value: ms(median(results.map(({ troupe }) => troupe[step]))),
+    limit: `${ms(median(results.map(({ compose }) => compose[step])))} (docker compose up --wait)`,
+    ratio: median(ratios),
+    note: `ratios from ${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+  };
+}
+
+async function timeStack(platform: Platform): Promise<Times> {
   const deployed = new DeployedStack(platform, BENCHMARK_CASE);
   try {
-    const startedMs = performance.now();
-    await deployed.deploy();
-    const tookMs = performance.now() - startedMs;
-    const question = BENCHMARK_CASE.questions[0]!;
-    const answer = await question.ask(deployed);
-    if (answer !== question.expected) throw new Error(`the stack on ${platform.name} is not ready: ${answer}`);
-    return tookMs;
+    const deployMs = await timeDeployment(deployed, platform);
+    changeStorefront(deployed);
+    return { deployMs, updateMs: await timeDeployment(deployed, platform) };
   } finally {
     await deployed.remove();
   }
+}
+
+/** Adds a variable. Only the storefront has the one that it follows. */
+function changeStorefront({ directory }: DeployedStack): void {
+  const file = path.join(directory, 'compose.yaml');
+  const text = readFileSync(file, 'utf8');
+  const changed = text.replace(/^( +)REDIS_HOST: .*$/m, '$&\n$1RELEASE: next');
+  if (changed === text) throw new Error(`${file} has no REDIS_HOST`);
+  writeFileSync(file, changed);
+}
+
+/** Rejects unless the stack answers right after the command, so that returning early gains nothing. */
+async function timeDeployment(deployed: DeployedStack, platform: Platform): Promise<number> {
+  const startedMs = performance.now();
+  await deployed.deploy();
+  const tookMs = performance.now() - startedMs;
+  const question = BENCHMARK_CASE.questions[0]!;
+  const answer = await question.ask(deployed);
+  if (answer !== question.expected) throw new Error(`the stack on ${platform.name} is not ready: ${answer}`);
+  return tookMs;
 }

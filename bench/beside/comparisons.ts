@@ -7,6 +7,7 @@ import { creating, getting, rollingOut } from './loads.js';
 import { ReleasedServer } from './released-server.js';
 import { schedulingCost } from './scheduling-cost.js';
 import { startCost } from './start-cost.js';
+import { watching } from './watch-events.js';
 
 /** Results by name. Lower is better. */
 export type Measured = Readonly<Record<string, number>>;
@@ -38,6 +39,7 @@ const each = (measure: (root: string) => Promise<Measured>) => async (root: stri
 export const comparisons: Readonly<Record<string, Comparison>> = {
   creates: { turns: 8, open: creating },
   gets: { turns: 8, open: (root) => getting(root) },
+  'watch-events': { turns: 8, open: watching },
   users: { turns: 8, open: asUser },
   webhooks: { turns: 8, open: withWebhook },
   rollout: { turns: 2, open: rollingOut },

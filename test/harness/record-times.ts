@@ -6,7 +6,7 @@ import { cpus } from 'node:os';
 const TICKS_PER_SECOND = 100;
 
 /** Includes, on Linux, the descendants that have exited. Containers and detached servers are no descendants. */
-function usedCpuSeconds(): number {
+export function usedCpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   const ownSeconds = (user + system) / 1e6;
   if (process.platform !== 'linux') return ownSeconds;
