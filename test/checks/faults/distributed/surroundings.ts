@@ -13,10 +13,10 @@ export async function offerUsedPort(user: User): Promise<void> {
   const spec = { type: 'NodePort', selector: { app: 'web' }, ports };
   await apply(user, { apiVersion: 'v1', kind: 'Service', metadata: { name: 'second' }, spec });
   const readStatus = (): Promise<string> => user.troupe('status').catch(String);
-  await until(readStatus, (text) => text.includes(`Port ${USED_PORT} on localhost does not lead`), WAIT_MS);
-  assert.match(await user.troupe('doctor').catch(String), new RegExp(`port ${USED_PORT} does not lead`));
+  await until(readStatus, (text) => text.includes(`Port ${USED_PORT} on localhost is not forwarded`), WAIT_MS);
+  assert.match(await user.troupe('doctor').catch(String), new RegExp(`port ${USED_PORT} is not forwarded`));
   await user.signal('KILL', Number(server.output));
-  await until(readStatus, (text) => !text.includes('does not lead'), WAIT_MS);
+  await until(readStatus, (text) => !text.includes('is not forwarded'), WAIT_MS);
   assert.match(await user.request(`http://127.0.0.1:${USED_PORT}/`), /^web-/);
   await user.troupe('k', 'delete', 'service', 'second');
 }
