@@ -45,7 +45,10 @@ export function getBusPermissions(
       };
     case 'gateway':
       return {
-        publish: { allow: within(['ask.>', 'raise', `down.*.stream.${self}.*`, 'reply.operator.>', ...members]) },
+        publish: {
+          // It answers operators on `admin.>`, and hosts on `queue.>`.
+          allow: within(['ask.>', 'raise', `down.*.stream.${self}.*`, 'reply.operator.>', 'reply.host.>', ...members]),
+        },
         subscribe: {
           allow: within([
             'changes.>',

@@ -93,6 +93,7 @@ export class ApiTunnel {
     const id = this.random.uuid();
     this.#waiting.set(id, (stream) => forward(pod, stream));
     pod.once('close', () => this.#waiting.delete(id));
-    await this.requestConnection(id).catch(() => pod.resetAndDestroy());
+    // The stream may have arrived although the reply was lost, or the NATS permissions of an earlier release denied it.
+    await this.requestConnection(id).catch(() => this.#waiting.has(id) && pod.resetAndDestroy());
   }
 }

@@ -55,7 +55,7 @@ interface Expected {
 const expected: Readonly<Record<string, Expected>> = {
   'host.host-1': { says: matching(/^prod\.(?!chaos)/), hears: matching(/^prod\.(?!chaos)/) },
   'gateway.gateway-1': {
-    says: matching(/^prod\.(ask\.|raise$|reply\.operator\.|down\.[ab]\.stream\.gateway\.gateway-1\.)/),
+    says: matching(/^prod\.(ask\.|raise$|reply\.(operator|host)\.|down\.[ab]\.stream\.gateway\.gateway-1\.)/),
     hears: matching(
       /^prod\.(changes\.|heads$|hosts$|admin\.|queue\.|reply\.gateway\.gateway-1\.|up\.[ab]\.stream\.gateway\.gateway-1\.)/,
     ),
