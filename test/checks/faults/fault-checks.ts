@@ -30,6 +30,16 @@ export const faultChecks: readonly Check[] = [
     minutes: 1,
   },
   {
+    name: 'chaos-indexes',
+    about:
+      "An upgrade from the last release, a rollback, a second upgrade, and a host's death at each step of building the store's index: it then has every pod",
+    run: ['test/checks/faults/chaos/main.ts', 'indexes'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['Git history'],
+    covers: CONTROL_PLANE,
+    minutes: 5,
+  },
+  {
     name: 'chaos-kills',
     about: '`kill -9` of a host, 100 times: every shard is served within 3 s (p99)',
     run: ['test/checks/faults/chaos/main.ts', 'kills'],

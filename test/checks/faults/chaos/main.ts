@@ -4,11 +4,13 @@
  * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
  * kills, 20 restarts, 12 changes of shard counts or 2000 pods).
  */
+import { LAST_RELEASE } from '../../../harness/releases/release.js';
 import { parseAmount, selectParts } from '../../runner/parts.js';
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
 import { outages } from './scenarios/outages.js';
 import { randomFaults } from './scenarios/random-faults.js';
+import { indexes } from './scenarios/indexes.js';
 import { kills } from './scenarios/kills.js';
 import { lostTail } from './scenarios/lost-tail.js';
 import { reshard } from './scenarios/reshard.js';
@@ -40,6 +42,7 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   away: () => outages(30_000),
   'lost-tail': () => lostTail,
   'store-moves': () => storeMoves(count(12)),
+  indexes: () => indexes(names[0] ?? LAST_RELEASE, say),
   upgrade: () => upgrade(names[0] ?? released, say),
 };
 

@@ -3,7 +3,6 @@ export interface Sample {
   readonly figures: Readonly<Record<string, number>>;
 }
 
-const GROWTH_MAX = 0.1;
 /** Medians of this many samples are compared, because a single one may catch a connection that is about to close. */
 const WINDOW = 3;
 
@@ -11,6 +10,7 @@ const WINDOW = 3;
 export function compareSamples(
   samples: readonly Sample[],
   baselineMinute: number,
+  growthMax: number,
 ): { isFlat: boolean; text: string }[] {
   if (samples.length < 2 * WINDOW) throw new Error(`${samples.length} samples are too few: raise --minutes`);
   const distanceOf = ({ minute }: Sample) => Math.abs(minute - baselineMinute);
@@ -20,6 +20,9 @@ export function compareSamples(
       some.map(({ figures }) => figures[name]!).sort((a, b) => a - b)[WINDOW >> 1]!;
     const [before, after] = [medianOf(first), medianOf(samples.slice(-WINDOW))];
     const growth = after / before - 1;
-    return { isFlat: growth < GROWTH_MAX, text: `${name}: ${before} to ${after} (${(100 * growth).toFixed(1)} %)` };
+    return {
+      isFlat: growth < growthMax,
+      text: `${name} since minute ${Math.round(baselineMinute)}: ${before} to ${after} (${(100 * growth).toFixed(1)} %)`,
+    };
   });
 }

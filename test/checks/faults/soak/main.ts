@@ -9,7 +9,7 @@ import { parseAmount, selectParts } from '../../runner/parts.js';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { minutes: { type: 'string', default: '90' }, 'round-seconds': { type: 'string', default: '75' } },
+  options: { minutes: { type: 'string', default: '90' }, 'round-seconds': { type: 'string', default: '37' } },
 });
 const amounts = (['minutes', 'round-seconds'] as const).map((name) => String(parseAmount(`--${name}`, values[name])));
 const setups = selectParts(['embedded', 'cluster'], positionals);

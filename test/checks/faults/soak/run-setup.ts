@@ -11,6 +11,8 @@ import { compareSamples, type Sample } from './compare-samples.js';
 import { assertEventsExpire, type Processes, takeSample } from './take-sample.js';
 
 const [setup, minutes, roundMs] = [process.argv[2], Number(process.argv[3]), Number(process.argv[4]) * 1_000];
+const GROWTH_MAX = 0.1;
+const LATE_MEMORY_GROWTH_MAX = 0.03;
 /** A sample costs two garbage collections in each process. */
 const SAMPLES_MAX = 60;
 const print = (line: string) => process.stdout.write(`${setup}: ${line}\n`);
@@ -39,6 +41,13 @@ async function start(): Promise<{ kubeconfig: string; processes: Processes }> {
   return { kubeconfig, processes: { 'host-1': hosts[0]!, 'host-2': hosts[1]!, gateway, node: nodes[0]! } };
 }
 
+function keepRetainedMemory({ minute, figures }: Sample): Sample {
+  return {
+    minute,
+    figures: Object.fromEntries(Object.entries(figures).filter(([name]) => name.startsWith('retained'))),
+  };
+}
+
 async function soak(): Promise<boolean> {
   const { kubeconfig, processes } = await start();
   const client = await ClusterClient.connect({ kubeconfig }, { isDirect: true, onWarning: undefined });
@@ -57,7 +66,10 @@ async function soak(): Promise<boolean> {
     samples.push({ minute, figures });
     print(`minute ${minute.toFixed(1)} of ${minutes}, round ${round}: ${text}`);
   }
-  const verdicts = compareSamples(samples, minutes / 3);
+  const verdicts = [
+    ...compareSamples(samples, minutes / 3, GROWTH_MAX),
+    ...compareSamples(samples.map(keepRetainedMemory), minutes / 2, LATE_MEMORY_GROWTH_MAX),
+  ];
   for (const { isFlat, text } of verdicts) print(`${isFlat ? 'ok' : 'FAILED'} ${text}`);
   await assertEventsExpire(client);
   return verdicts.every(({ isFlat }) => isFlat);

@@ -11,7 +11,7 @@ import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 import { createDeployments, runOnStore, scaleDeployments, setShardCounts, untilReady } from './reshard.js';
 
 const recoveryMs = 2_000;
-const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../../../..'));
+export const ownProgram = unitEntryPointIn(path.resolve(import.meta.dirname, '../../../../../..'));
 
 /** `from` is a commit, or a directory that contains a build. */
 export function upgrade(from: string, say: (text: string) => void): Scenario {
@@ -53,7 +53,7 @@ async function finish(scene: RunScene): Promise<void> {
 }
 
 /** Upgrades hosts, then gateways, then agents. A rollback uses the reverse order. */
-async function roll({ cluster, census, diary }: RunScene, what: string, program: string): Promise<void> {
+export async function roll({ cluster, census, diary }: RunScene, what: string, program: string): Promise<void> {
   const members = [...cluster.hosts, ...cluster.gateways, ...cluster.agents];
   for (const { process } of program === ownProgram ? members : members.reverse()) {
     await diary.during(`${process.name} is ${what}`, async () => {
