@@ -77,7 +77,7 @@ export class ContainerKiller {
     this.services.faults?.active()?.thaw(pod.metadata.uid);
     this.services.event(pod, 'Normal', 'Killing', order.message, order.state.name);
     const hook = new AbortController();
-    const hookFinished = this.#preStop(pod, order, hook.signal).then(() => void (killing.isInHook = false));
+    const hookFinished = this.#preStop(pod, order, hook).then(() => void (killing.isInHook = false));
     const killing: PendingKill = { order, hook, hookFinished, isInHook: true, maySignal: false };
     this.#pending.set(order.state.id, killing);
     return killing;
@@ -100,20 +100,20 @@ export class ContainerKiller {
     return Math.max(left, min, 0);
   }
 
-  async #preStop(pod: Pod, order: KillRequest, signal: AbortSignal): Promise<void> {
+  async #preStop(pod: Pod, order: KillRequest, hook: AbortController): Promise<void> {
     const container = containerNamed(pod, order.state.name);
     const handler = container?.lifecycle?.preStop;
     if (!container || !handler) return;
     const leftMs = order.deadlineMs() - this.services.clock.monotonic();
     if (leftMs <= 0) return;
-    const deadline = new AbortController();
-    const timer = this.services.clock.after(leftMs, () => deadline.abort(new Error('the grace period expired')));
+    // Not `AbortSignal.any`: Node.js keeps its listeners until it aborts, which a killed agent's timer never causes.
+    const timer = this.services.clock.after(leftMs, () => hook.abort(new Error('the grace period expired')));
     try {
       const warn = (reason: string, message: string) => this.services.event(pod, 'Warning', reason, message);
       const target = { container, id: order.state.id, podIP: order.podIP, warn };
-      await runHook(this.services, handler, target, leftMs, AbortSignal.any([signal, deadline.signal]));
+      await runHook(this.services, handler, target, leftMs, hook.signal);
     } catch (error) {
-      if (!signal.aborted && !deadline.signal.aborted) {
+      if (!hook.signal.aborted) {
         this.services.event(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', container.name);
         this.services.logger.debug({ pod: pod.metadata.name, error: (error as Error).message }, 'preStop hook failed');
       }

@@ -32,12 +32,11 @@ export async function runHook(
   const work = runHandler(services, handler, target, timeoutMs, signal);
   if (!signal) return work;
   work.catch(() => undefined); // The hook may fail after the caller has stopped waiting.
-  const ended = new Promise<never>((_, reject) => {
-    if (signal.aborted) reject(signal.reason as Error);
-    signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-  });
-  ended.catch(() => undefined);
-  await Promise.race([work, ended]);
+  signal.throwIfAborted();
+  const { promise: ended, reject } = Promise.withResolvers<never>();
+  const onAbort = (): void => reject(signal.reason);
+  signal.addEventListener('abort', onAbort, { once: true });
+  await Promise.race([work, ended]).finally(() => signal.removeEventListener('abort', onAbort));
 }
 
 /** Returns the kubelet's message for a failed hook. */

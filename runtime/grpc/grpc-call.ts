@@ -88,6 +88,7 @@ function waitForEnd(
     });
     stream.on('error', (error: Error) => reject(error instanceof GrpcError ? error : brokenBy(error)));
     stream.on('close', () => {
+      signal?.removeEventListener('abort', cancel);
       if (status === '0') resolve();
       else if (status === '') reject(new GrpcError(grpcCode.unavailable, 'the connection was closed'));
       else reject(new GrpcError(Number(status), percentDecode(text)));

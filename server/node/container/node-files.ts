@@ -31,8 +31,8 @@ export function packNodeFiles(): Buffer {
 export const nodeCommand = (args: readonly string[]): string[] => [
   'node',
   ...read('cli/node-flags').toString().trim().split(' '),
-  // Several agents share the machine, and the default suits a control plane.
-  ...(args[0] === 'distributed-agent' ? ['--max-semi-space-size=2'] : []),
+  // Several agents share the machine, and the defaults suit a control plane.
+  ...(args[0] === 'distributed-agent' ? ['--max-semi-space-size=2', '--heap-growing-percent=30'] : []),
   `${INSTALLATION}/build/bundle/main.js`,
   'node-container',
   ...args,

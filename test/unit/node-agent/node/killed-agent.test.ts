@@ -25,6 +25,15 @@ async function startWithReadyPod(): Promise<LinkStage> {
   return stage;
 }
 
+/** Returns the indexes of those that survive a garbage collection a minute later. */
+async function findRetained({ clock }: LinkStage, references: readonly WeakRef<object>[]): Promise<number[]> {
+  await clock.advance(60_000);
+  await settle();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  return references.flatMap((reference, index) => (reference.deref() ? [index] : []));
+}
+
 /** Blocks the creation of sandboxes until the returned object's `release` is called. */
 function blockSandboxes(stage: LinkStage) {
   const { runtime } = machineOf(stage);
@@ -111,14 +120,21 @@ test('the state of killed instances is garbage collected', async (t) => {
     await kill(stage);
     await pass(stage, 300);
   }
-  await stage.clock.advance(60_000);
-  await settle();
-  setFlagsFromString('--expose-gc');
-  runInNewContext('gc')();
-  t.deepEqual(
-    workers.flatMap((worker, index) => (worker.deref() ? [index] : [])),
-    [],
-  );
+  t.deepEqual(await findRetained(stage, workers), []);
+});
+
+test('an instance that is killed during a preStop hook is garbage collected', async (t) => {
+  const stage = await startLinkStage();
+  const lifecycle = { preStop: { sleep: { seconds: 5 } } };
+  await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', lifecycle }] });
+  await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
+  await stage.controlPlane.clientFor('test').delete('pods', 'default/web', {});
+  await pass(stage, 1_000);
+  const worker = new WeakRef(workerOf(stage)!);
+  await kill(stage);
+  await pass(stage, 8_000);
+  t.is(stage.pod('web'), undefined);
+  t.deepEqual(await findRetained(stage, [worker]), []);
 });
 
 test('kills add no heartbeats, probes or watches of the runtime', async (t) => {
