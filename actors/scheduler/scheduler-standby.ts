@@ -18,7 +18,7 @@ export interface SchedulerStandbyDependencies {
   readonly countPods: () => Promise<number | undefined>;
 }
 
-/** A successor reads fewer pods than this within about two seconds. */
+/** A successor reads fewer pods than this within a few seconds. */
 export const STANDBY_PODS_MIN = 15_000;
 /** A cluster whose size wavers around the minimum does not load the pods again and again. */
 const KEPT_PODS_MIN = STANDBY_PODS_MIN / 2;
@@ -56,7 +56,7 @@ export class SchedulerStandby {
     this.#handles = [views.acquire(nodeFactsView), views.acquire(unboundPodsView), views.acquire(boundPodsView)];
     try {
       await Promise.all(this.#handles.map(({ view, complete }) => Promise.all([view, complete])));
-      logger.info({}, "this host has the scheduler's views, and can take it over at once");
+      logger.info({}, "loaded the scheduler's views, as its host or its standby");
     } catch (error) {
       logger.warn({ error: (error as Error).message }, "failed to load the scheduler's views as its standby; retrying");
       this.#release();

@@ -24,8 +24,8 @@ const QUIET_MS = 600_000;
 const RUN_MS_MAX = 4 * 3_600_000;
 /** A run could not wait for a longer toleration and then settle, so it counts as unlimited. */
 const TOLERATION_SECONDS_MAX = 6_000;
-/** A pod that still exists this long after its grace period may never go. */
-const OVERDUE_MS = 30_000;
+/** A terminating pod whose deadline is further ahead or behind may hold its resources for long. */
+const NEAR_DEADLINE_MS = 60_000;
 
 export class Run {
   readonly world: World;
@@ -136,16 +136,16 @@ export class Run {
     if (type === 'pods') this.#notePriority(object as Pod);
     if (!workload) return;
     if (type === 'pods' && !isDeleted) this.kubelets?.observe(object as Pod);
-    if (type === 'pods' && isDeleted && this.#wasLeavingInTime(key, object as Pod)) return;
+    if (type === 'pods' && isDeleted && this.#wasAboutToGo(key, object as Pod)) return;
     if (former && former !== workload) this.#sample(former);
     if (isDeleted || former !== workload || !before || essenceOf(before) !== essenceOf(object)) this.#sample(workload);
   }
 
   /** Such a pod is usual right after a rollout. It serves nothing, so its end does not affect its workload. */
-  #wasLeavingInTime(key: string, { metadata }: Pod): boolean {
+  #wasAboutToGo(key: string, { metadata }: Pod): boolean {
     const copied = this.initial.of('pods').get(key)?.metadata;
     if (copied?.uid !== metadata.uid || !copied.deletionTimestamp) return false;
-    return parseTime(copied.deletionTimestamp) + OVERDUE_MS >= parseTime(this.initial.copy.takenAt);
+    return Math.abs(parseTime(copied.deletionTimestamp) - parseTime(this.initial.copy.takenAt)) <= NEAR_DEADLINE_MS;
   }
 
   #notePriority({ spec }: Pod): void {

@@ -154,7 +154,7 @@ test.serial('operators, other schedulers, webhooks, unreadable types and drift a
   t.regex(textOf(await drain({ copy }, 'n5')), /result is unknown.*could not be listed: resourcequotas/s);
 });
 
-test.serial('a pod that is terminating after a rollout causes no doubt, unless it is overdue', async (t) => {
+test.serial('a pod that is terminating after a rollout causes no doubt, unless it may stay for long', async (t) => {
   const drainWith = async (deletionTimestamp: string) => {
     const cluster = new SettledCluster(3);
     const [old] = cluster.run('web', [2, 0, 1], { replicas: 2 });
@@ -162,7 +162,8 @@ test.serial('a pod that is terminating after a rollout causes no doubt, unless i
     return textOf(await drain(cluster.source, 'n0'));
   };
   t.regex(await drainWith('2031-05-02T00:00:20Z'), /^Draining n0: no harm found/);
-  t.regex(await drainWith('2031-05-01T23:50:00Z'), /result is unknown.*even without the step/s);
+  for (const deadline of ['2031-05-01T23:50:00Z', '2031-05-02T01:00:00Z'])
+    t.regex(await drainWith(deadline), /result is unknown.*even without the step/s);
 });
 
 test.serial('pods that fit only in some orders are harm, and the report says that the seeds disagree', async (t) => {
