@@ -57,6 +57,7 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--durability': 'a fleet chooses the durability by the number of its control-plane nodes',
   '--replicas': 'a fleet chooses the durability by the number of its control-plane nodes',
   '--allow-chaos': 'a fleet never accepts injected faults',
+  '--advertise-cluster-ip': "a fleet's gateways listen on addresses that pods reach",
   '--demo': 'the demo runs with `troupe up`; in a fleet, apply deploy/examples/hello.yaml',
   '--edge-address': "a fleet's ingress proxy listens on each node's address",
   '--dashboard-port': noLocalDashboard,
