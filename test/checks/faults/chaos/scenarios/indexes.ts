@@ -71,7 +71,10 @@ async function checkIndex({ cluster, traffic, verdict }: RunScene): Promise<void
   const size = Number(await control.hget(STATE, 'size'));
   verdict.saw('a complete index');
   if (missing.length > 0 || size !== pods.length)
-    verdict.broken('a complete index has every pod', `it counts ${size} of ${pods.length}, and lacks [${missing}]`);
+    verdict.broken(
+      'a complete index has every pod',
+      `it counts ${size} of ${pods.length}, and lacks [${missing.join()}]`,
+    );
 }
 
 function snapshotOf(pod: Pod): StoredSnapshot {
