@@ -1,7 +1,7 @@
 /** Creates, starts, inspects, updates and removes the containers of a CRI runtime. */
 import { globSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import type { Clock } from '../../runtime/process/clock.js';
+import { type Clock, pollUntil } from '../../runtime/process/clock.js';
 import { OomKills } from '../cgroups/oom-kills.js';
 import {
   type ContainerResources,
@@ -37,6 +37,7 @@ interface Dependencies {
 }
 
 const STATES = ['created', 'running', 'exited'];
+const EXIT_POLL_MS = 20;
 
 export class CriContainers {
   readonly known = new Map<string, ContainerState>();
@@ -181,6 +182,14 @@ export class CriContainers {
     const left = hasWaited ? 0 : Math.ceil(graceSeconds);
     const deadlineMs = left * 1_000 + CALL_MS;
     await despiteExit(clock, () => client.find(cri.stopContainer, { id, graceSeconds: left }, { deadlineMs }));
+    // If the task has already exited, containerd may answer before its CRI plugin has recorded the exit.
+    if (hasWaited)
+      await pollUntil(clock, { deadlineMs: CALL_MS, intervalMs: EXIT_POLL_MS }, () => this.#hasStopped(id));
+  }
+
+  async #hasStopped(id: string): Promise<boolean> {
+    const { status } = (await this.deps.client.find(cri.containerStatus, { id })) ?? {};
+    return status?.state !== containerState.running;
   }
 
   async remove(id: string): Promise<void> {
