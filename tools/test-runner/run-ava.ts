@@ -17,6 +17,8 @@ export interface AvaSetting {
   readonly entering: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly tests: TestProgress;
+  /** Ends the run early. */
+  readonly signal?: AbortSignal;
 }
 
 export interface AvaRun extends AvaSetting {
@@ -47,6 +49,7 @@ export function runAva(run: AvaRun): Promise<AvaResult> {
   if (output !== 'inherit') closeSync(output);
   process.on('SIGINT', () => {}); // The terminal also sends it to ava.
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
+  run.signal?.addEventListener('abort', () => child.kill());
   let report = '';
   createInterface(child.stdout!).on('line', (text) => {
     const hasPassed = tests.add(text);

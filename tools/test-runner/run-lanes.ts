@@ -13,28 +13,36 @@ const LOW_PRIORITY_SLOWNESS = 10;
 /** ava's `timeout` in package.json, times that factor. */
 const LOW_PRIORITY_TIMEOUT = '--timeout=200m';
 
+export interface Lanes {
+  readonly ordinary: readonly string[];
+  /** These need no program and no engine, so they start while those are still being provided. */
+  readonly computing: readonly string[];
+}
+
 const toArguments = (files: readonly string[]): string[] => longestFirst(files).map(compiledPathOf);
 
 /** Flags need a single lane, because ava fails if one such as `--match` selects nothing. */
-export async function runLanes(
+export function lanesOf(files: readonly string[], flags: readonly string[]): Lanes {
+  const ordinary = files.filter((file) => !onlyComputes(file));
+  if (flags.length > 0 || ordinary.length === 0) return { ordinary: files, computing: [] };
+  return { ordinary, computing: files.filter(onlyComputes) };
+}
+
+export const runOrdinary = (
   files: readonly string[],
   flags: readonly string[],
   setting: AvaSetting,
-): Promise<AvaResult[]> {
-  const computing = files.filter(onlyComputes);
-  const others = files.filter((file) => !onlyComputes(file));
-  if (flags.length > 0 || computing.length === 0 || others.length === 0)
-    return [await runAva({ ...setting, args: [...flags, ...toArguments(files)] })];
-  return Promise.all([runAva({ ...setting, args: toArguments(others) }), runAtLowPriority(computing, setting)]);
-}
+): Promise<AvaResult> => runAva({ ...setting, args: [...flags, ...toArguments(files)] });
 
-function runAtLowPriority(files: readonly string[], setting: AvaSetting): Promise<AvaResult> {
+export async function runAtLowPriority(files: readonly string[], setting: AvaSetting): Promise<AvaResult[]> {
+  if (files.length === 0) return [];
   const slowness = Number(setting.env['TROUPE_SLOWNESS'] ?? 1) * LOW_PRIORITY_SLOWNESS;
-  return runAva({
+  const result = await runAva({
     ...setting,
     entering: [...LOW_PRIORITY, ...setting.entering],
     env: { ...setting.env, TROUPE_SLOWNESS: String(slowness) },
     concurrency: availableParallelism(),
     args: [LOW_PRIORITY_TIMEOUT, ...toArguments(files)],
   });
+  return [result];
 }

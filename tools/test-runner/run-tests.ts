@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { type AvaResult, type AvaSetting, runAva } from './run-ava.js';
-import { runLanes } from './run-lanes.js';
+import { lanesOf, runAtLowPriority, runOrdinary } from './run-lanes.js';
 import { addCounts, countsOf, hasCrash } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
 import { groupTests } from './test-groups.js';
-import { installForTests } from './test-installations.js';
+import { type Installer, packForTests } from './test-installations.js';
 import { ALL_PROGRAMS, providePrograms, QUICK_PROGRAMS } from './test-programs.js';
 import { TestProgress } from './test-progress.js';
 import { withTools } from './test-servers.js';
@@ -38,12 +38,46 @@ async function main(args: readonly string[]): Promise<number> {
   const flags = args.filter((arg) => arg.startsWith('-'));
   const isLong = Boolean(process.env['TROUPE_TEST_LONG']);
   const files = named.length > 0 ? [...new Set(named.flatMap(findTests))] : isLong ? findTests('test') : quickTests();
+  const isWholeQuickRun = args.length === 0 && !isLong;
+  const { ordinary, computing } = isWholeQuickRun ? { ordinary: files, computing: [] } : lanesOf(files, flags);
   const progress = new Progress();
-  // Downloads come first, because the tests' network namespace has no internet access.
+  const install = await packForTests(files, root, progress);
+  const tests = new TestProgress(files.length);
+  const ending = new AbortController();
+  const setting = { root, entering: [], env: testEnvironment(isWholeQuickRun), tests, signal: ending.signal };
+  const runOthers = (provided: AvaSetting): Promise<AvaResult> =>
+    isWholeQuickRun ? runQuickTests(files, provided, progress) : runOrdinary(ordinary, flags, provided);
+  const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
+  try {
+    const results = await Promise.all([
+      runAtLowPriority(computing, setting),
+      runWithPrograms({ files, install, setting, progress }, runOthers),
+    ]).then((lanes) => lanes.flat());
+    const { passed, failed, skipped } = results.map(({ report }) => countsOf(report)).reduce(addCounts);
+    process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
+    return Math.max(...results.map(({ code }) => code));
+  } finally {
+    clearInterval(timer);
+    ending.abort();
+  }
+}
+
+interface Needs {
+  readonly files: readonly string[];
+  readonly install: Installer;
+  readonly setting: AvaSetting;
+  readonly progress: Progress;
+}
+
+/** Downloads come first, because the tests' network namespace has no internet access. */
+async function runWithPrograms(
+  { files, install, setting, progress }: Needs,
+  run: (provided: AvaSetting) => Promise<AvaResult>,
+): Promise<AvaResult> {
   const hasFewPrograms = files.every(needsFewPrograms);
   const [programs, installations] = await Promise.all([
     providePrograms(hasFewPrograms ? QUICK_PROGRAMS : ALL_PROGRAMS, progress),
-    installForTests(files, root, progress),
+    install(),
     hasFewPrograms ? undefined : fetchGoModules(root, progress),
   ]);
   const installed = programs.binaries.filter((binary) => !binary.startsWith(buildDirectory));
@@ -52,27 +86,23 @@ async function main(args: readonly string[]): Promise<number> {
   try {
     const missing = [...(engine.kind === 'absent' ? [engine.reason] : []), ...programs.missing];
     for (const reason of missing) progress.print(`Some tests are skipped: ${reason}.`);
-    if (isCi && missing.length > 0) return 1;
+    if (isCi && missing.length > 0) throw new Error('with CI set, a missing program or engine is a failure');
     const dockerHost = engine.kind === 'answers' ? { DOCKER_HOST: dockerHostOf(engine.docker) } : {};
-    // Commands such as `troupe chaos run` default to $KUBECONFIG, and must not reach the developer's own cluster.
-    const { KUBECONFIG: _, ...inherited } = process.env;
-    const bundle = { TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js') };
-    const isWholeQuickRun = args.length === 0 && !isLong;
-    const times = { TROUPE_TEST_TIMES: startTimesFile(isWholeQuickRun ? 'test-times.quick.tsv' : 'test-times.tsv') };
-    const env = { ...inherited, ...bundle, ...times, ...programs.environment, ...installations, ...dockerHost };
-    const tests = new TestProgress(files.length);
-    const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
-    const setting = { root, entering, env, tests };
-    const results = isWholeQuickRun
-      ? [await runQuickTests(files, setting, progress)]
-      : await runLanes(files, flags, setting);
-    clearInterval(timer);
-    const { passed, failed, skipped } = results.map(({ report }) => countsOf(report)).reduce(addCounts);
-    process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
-    return Math.max(...results.map(({ code }) => code));
+    const env = { ...setting.env, ...programs.environment, ...installations, ...dockerHost };
+    return await run({ ...setting, entering, env });
   } finally {
     await stop();
   }
+}
+
+function testEnvironment(isWholeQuickRun: boolean): NodeJS.ProcessEnv {
+  // Commands such as `troupe chaos run` default to $KUBECONFIG, and must not reach the developer's own cluster.
+  const { KUBECONFIG: _, ...inherited } = process.env;
+  return {
+    ...inherited,
+    TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js'),
+    TROUPE_TEST_TIMES: startTimesFile(isWholeQuickRun ? 'test-times.quick.tsv' : 'test-times.tsv'),
+  };
 }
 
 /** Each test file's process appends its line; see test/harness/record-times.ts. */

@@ -19,31 +19,38 @@ const OTHER_PLATFORMS = [
   ['linux', 'arm64'],
 ] as const;
 
+/** Returns the environment that names the installations' directory, or npm's error, with which their test then fails. */
+export type Installer = () => Promise<NodeJS.ProcessEnv>;
+
 /**
- * Returns the environment that names the installations' directory, which is deleted at exit. Does nothing unless
- * `files` includes the installation test. An npm error is passed to that test, which then fails.
+ * Makes the package, and returns the function that installs it. Packing rewrites generated files in build/, so no test
+ * may run meanwhile. Does nothing unless `files` includes the installation test. Everything is deleted at exit.
  */
-export async function installForTests(
-  files: readonly string[],
-  root: string,
-  progress: Progress,
-): Promise<NodeJS.ProcessEnv> {
-  if (!files.includes(theirTest)) return {};
+export async function packForTests(files: readonly string[], root: string, progress: Progress): Promise<Installer> {
+  if (!files.includes(theirTest)) return async () => ({});
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-installed-'));
   process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
-  try {
-    await progress.step('Installing Troupe as its users do', () => installInto(directory, root));
-    return { TROUPE_TEST_INSTALLED: directory };
-  } catch (error) {
-    const { stderr, message } = error as { stderr?: string; message: string };
-    return { TROUPE_TEST_INSTALL_ERROR: stderr || message };
-  }
+  chmodSync(directory, 0o755); // Some tests run as an unprivileged user.
+  const packing = progress.step('Making the package', () => pack(directory, root));
+  await Promise.allSettled([packing]);
+  return async () => {
+    try {
+      const file = await packing;
+      await progress.step('Installing Troupe as its users do', () => installInto(directory, file, root));
+      return { TROUPE_TEST_INSTALLED: directory };
+    } catch (error) {
+      const { stderr, message } = error as { stderr?: string; message: string };
+      return { TROUPE_TEST_INSTALL_ERROR: stderr || message };
+    }
+  };
 }
 
-async function installInto(directory: string, root: string): Promise<void> {
-  chmodSync(directory, 0o755); // Some tests run as an unprivileged user.
-  const packed = await run('npm', ['pack', '--silent', '--pack-destination', directory], { cwd: root });
-  const file = path.join(directory, packed.stdout.trim().split('\n').at(-1)!);
+async function pack(directory: string, root: string): Promise<string> {
+  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', directory], { cwd: root });
+  return path.join(directory, stdout.trim().split('\n').at(-1)!);
+}
+
+async function installInto(directory: string, file: string, root: string): Promise<void> {
   // The first installation fills npm's cache. The others only unpack, on one processor each.
   await install(directory, 'project', [file]);
   await Promise.all([
