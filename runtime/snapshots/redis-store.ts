@@ -16,7 +16,7 @@ import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './redi
 import { OwnerReads } from './redis/owner-reads.js';
 import { READ_ASKS, READ_LOG, READ_PAST } from './redis/read-scripts.js';
 import { ADD_TYPE, PUT_RECORD_IF_ABSENT, PUT_RECORD } from './redis/record-scripts.js';
-import { buildIndex, type IndexBuild, IndexReader, NoIndexError } from './redis/redis-index.js';
+import { buildIndex, type IndexBuild, IndexReader } from './redis/redis-index.js';
 import { BUCKETS, bucketKey, clusterTag, typeTag } from './redis/redis-keys.js';
 import type { LinkEvent, RedisLink } from './redis/redis-link.js';
 import { RedisLinks } from './redis/redis-links.js';
@@ -297,12 +297,7 @@ export class RedisStore implements SnapshotStore {
 
   async *load(type: StoreType, slots?: readonly number[], part?: StorePart): AsyncIterable<readonly StoredSnapshot[]> {
     if (!part || slots) return yield* this.#scan(type, slots);
-    try {
-      yield* (await this.#indexOf(type)).load(part);
-    } catch (error) {
-      if (!(error instanceof NoIndexError)) throw error;
-      yield* this.#scan(type);
-    }
+    yield* (await this.#indexOf(type)).load(part, () => this.#scan(type));
   }
 
   async ensureIndex(type: StoreType): Promise<void> {

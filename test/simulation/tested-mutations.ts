@@ -167,9 +167,23 @@ export const testedMutations: readonly TestedMutation[] = [
   {
     name: 'a bind does not reach the index',
     module: 'runtime/snapshots/redis/index-members.js',
-    test: 'contract/redis-index',
+    test: 'simulation/indexes',
     find: 'return expected ? ofNode :',
     replace: 'return expected ? [] :',
+  },
+  {
+    name: 'an index is complete after its first page',
+    module: 'runtime/snapshots/redis/redis-index.js',
+    test: 'simulation/indexes',
+    find: 'fill(page, false)',
+    replace: 'fill(page, true)',
+  },
+  {
+    name: 'a takeover without a complete index reads nothing',
+    module: 'runtime/snapshots/redis/redis-index.js',
+    test: 'simulation/indexes',
+    find: 'yield* scan();',
+    replace: '',
   },
   {
     name: 'survivors exchange shards during a takeover',

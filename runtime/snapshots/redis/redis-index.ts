@@ -16,11 +16,11 @@ type ObjectsAnswer = [read: number, ...rows: Buffer[]];
 const MEMBERS_PER_READ = 1_024;
 
 /** The index is absent, is being built, or has become invalid during the read. */
-export class NoIndexError extends Error {}
+class NoIndexError extends Error {}
 
 export class IndexReader {
   constructor(
-    private readonly link: RedisLink,
+    private readonly link: Pick<RedisLink, 'read'>,
     private readonly tag: string,
     private readonly limits: StoreLimits,
   ) {}
@@ -32,8 +32,18 @@ export class IndexReader {
     return counts ? { total: counts[0], inNamespace: counts[1] } : undefined;
   }
 
-  /** The next page is read while the caller uses the current one. Throws NoIndexError, also after some pages. */
-  async *load(part: StorePart): AsyncIterable<Page> {
+  /** Without a complete index, also after some pages, it yields all that `scan` does. */
+  async *load(part: StorePart, scan: () => AsyncIterable<Page>): AsyncIterable<Page> {
+    try {
+      yield* this.#readAhead(part);
+    } catch (error) {
+      if (!(error instanceof NoIndexError)) throw error;
+      yield* scan();
+    }
+  }
+
+  /** The next page is read while the caller uses the current one. */
+  async *#readAhead(part: StorePart): AsyncIterable<Page> {
     const pages = this.#pages(part);
     for (let page = await pages.next(); !page.done; ) {
       const next = pages.next();

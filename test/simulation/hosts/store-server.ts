@@ -21,6 +21,7 @@ import type { AuditMark, HostAudit } from './host-audit.js';
 import { type HostFaults, hostNameOf, type Phase } from './host-faults.js';
 import { SHARDS_GUARD } from '../../../runtime/shards/resharding.js';
 import { hashOf, namespaceShard, slotsOf } from '../../../runtime/snapshots/slots.js';
+import type { IndexedReads, SimulatedIndex } from './simulated-index.js';
 import type { StoredLayout } from './stored-layout.js';
 
 type Outcomes = ReadonlyMap<string, readonly CommitOutcome[] | Error>;
@@ -74,6 +75,8 @@ export class StoreServer {
   batches = 0;
   /** Absent in a run whose shard counts are fixed. Set it before any process starts. */
   layout: StoredLayout | undefined;
+  /** Absent in a run whose store needs no index. Set it before any process starts. */
+  index: SimulatedIndex | undefined;
   readonly leases: MemoryHostLeases;
   /** The highest generation that any incarnation of the server has started. */
   generation = 0;
@@ -303,9 +306,11 @@ export class StoreServer {
         this.audit.released(type, slots, incarnation);
         await store.release(type, slots, incarnation);
       });
+    const indexed = this.index?.connect(life, connection);
     return life.scoped(
       new Proxy(store as SnapshotStore, {
         get(target, name) {
+          if (indexed && Object.hasOwn(indexed, name)) return indexed[name as keyof IndexedReads];
           if (name === 'commitAll') return commitAll;
           if (name === 'claim') return claim;
           if (name === 'bumpGeneration') return raise;
@@ -372,6 +377,7 @@ export class StoreServer {
         if (outcome.kind === 'committed') this.audit.accepted(type, entry, outcome);
         return outcome.kind === 'committed';
       });
+      for (const entry of accepted) this.index?.committed(type, entry);
       return { type, entries: accepted };
     });
     const recorded = counts && (await counts.catch(() => undefined));
