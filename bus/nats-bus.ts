@@ -59,7 +59,9 @@ export interface NatsBusStats {
 /** Rejects with BusUnusableError, which gives the cause and the fix, and whether a retry may succeed. */
 export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> {
   const { cluster, identity, random } = options;
-  const subjects = new WireSubjects(cluster, identity, Buffer.from(random.bytes(6)).toString('hex'));
+  // An agent's ID crosses its link three times with each heartbeat.
+  const instanceId = Buffer.from(random.bytes(6)).toString(identity.role === 'agent' ? 'base64url' : 'hex');
+  const subjects = new WireSubjects(cluster, identity, instanceId);
   const name = `troupe.${cluster}.${selfToken(identity)}`;
   const onProblem = options.onProblem ?? (() => {});
   const connect = identity.role === 'agent' ? connectAgent : connectProcess;

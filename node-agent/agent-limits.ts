@@ -9,8 +9,8 @@ export const agentLimits = {
   feedMissedMs: 2_000,
   /** How often the conditions' lastHeartbeatTime is committed when nothing else changes. */
   nodeStatusMs: 300_000,
-  /** The same in a site, where a status every five minutes would cost as many bytes as all heartbeats. */
-  siteNodeStatusMs: 3_600_000,
+  /** The same in a site, where a status costs as many bytes as ten heartbeats. Its node link renews the times hourly. */
+  siteNodeStatusMs: 86_400_000,
   /** The first delay before reconnecting to the control plane. It doubles up to `reconnectMaxMs`. */
   reconnectMs: 250,
   reconnectMaxMs: 10_000,

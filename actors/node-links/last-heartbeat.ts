@@ -32,7 +32,7 @@ export class LastHeartbeat {
   async receiveDigest(digest: string, traffic: TrafficCounts | undefined): Promise<KeepaliveReply> {
     const last = this.#last;
     if (last?.digest !== digest) return { wantPositions: true };
-    this.#traffic = traffic;
+    this.#traffic = traffic ?? this.#traffic;
     const reply = await this.handle(last.positions);
     if (!reply.wantStatus && reply.resumeBelow === undefined && deepEqual(reply, last.reply)) return {};
     last.reply = reply;

@@ -7,7 +7,7 @@ import {
 import { PEERS_CONDITION } from '../../schemas/sites/neighbor-condition.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
-import { parseTime } from '../../schemas/meta/time.js';
+import { formatTime, parseTime } from '../../schemas/meta/time.js';
 import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../schemas/sites/neighbors.js';
 import { STATE_PREFIX } from '../../schemas/meta/state-annotations.js';
 
@@ -78,6 +78,15 @@ export function withRecentHeartbeatTimes(existing: Node, reported: Node['status'
       : condition;
   });
   return { ...reported, conditions };
+}
+
+/** Returns the status as an agent would report it at `nowMs` if nothing has changed. */
+export function withHeartbeatTime(status: NonNullable<Node['status']>, nowMs: number): Node['status'] {
+  const lastHeartbeatTime = formatTime(nowMs);
+  const { conditions } = status;
+  return conditions
+    ? { ...status, conditions: conditions.map((condition) => ({ ...condition, lastHeartbeatTime })) }
+    : status;
 }
 
 /**

@@ -4,17 +4,27 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { NotFoundError, StatusError } from '../../schemas/errors.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { leaseRenewMs, renewLease } from './node-lease.js';
-import { needsStatusRefresh, mergeNode, mergeNodeStatus, withRecentHeartbeatTimes } from './node-merge.js';
+import {
+  needsStatusRefresh,
+  mergeNode,
+  mergeNodeStatus,
+  withHeartbeatTime,
+  withRecentHeartbeatTimes,
+} from './node-merge.js';
 import type { NodeSites } from './sites/node-sites.js';
 
 /** `troupe machines remove` deletes the Node too, and its agent's credentials must stop working first. */
 const REGISTER_AGAIN_AFTER_MS = 15_000;
+/** An agent in a site repeats an unchanged status only daily, and its heartbeats confirm it in between. */
+const STATUS_RENEWAL_MS = 3_600_000;
 
 export class NodeObject {
   /** The latest status that the agent reported. */
   #status: Node['status'] | undefined;
   /** The Node's revision when it was last read. */
   #seenRevision = -1;
+  /** When the status was last committed, or else when this link began. */
+  #statusMs: number;
   #leaseMs = Number.NEGATIVE_INFINITY;
   #missingSinceMs: number | undefined;
 
@@ -22,7 +32,9 @@ export class NodeObject {
     private readonly self: ActorContext,
     private readonly caches: ResourceCaches,
     private readonly sites: NodeSites,
-  ) {}
+  ) {
+    this.#statusMs = self.clock.monotonic();
+  }
 
   /** Creates the Node or updates it, and renews its Lease. */
   async register(registered: Node): Promise<void> {
@@ -63,14 +75,17 @@ export class NodeObject {
 
   /** Commits any changes. Returns whether the agent's next heartbeat should include its status. */
   async recordHeartbeat(status: Node['status'] | undefined): Promise<boolean> {
-    const isLeaseDue = this.self.clock.monotonic() - this.#leaseMs >= leaseRenewMs;
-    const node = await this.#cached(status !== undefined || isLeaseDue);
+    const { clock } = this.self;
+    const isLeaseDue = clock.monotonic() - this.#leaseMs >= leaseRenewMs;
+    const isOld = clock.monotonic() - this.#statusMs >= STATUS_RENEWAL_MS;
+    const node = await this.#cached(status !== undefined || isLeaseDue || isOld);
     if (!node) return false;
     const isInDoubt = needsStatusRefresh(node);
     if (status) await this.#commitStatus(node, status);
+    else if (isOld && this.#status) await this.#commitStatus(node, withHeartbeatTime(this.#status, clock.now()));
     else if (isInDoubt && this.#status) await this.#commitStatus(node, this.#status);
     if (isLeaseDue) await this.#renew(node);
-    return isInDoubt && !this.#status;
+    return (isInDoubt || isOld) && !this.#status;
   }
 
   async #reconcile(registered: Node): Promise<Node> {
@@ -109,6 +124,7 @@ export class NodeObject {
     await this.self.client.updateStatus<Node>('nodes', this.self.name, node.metadata.uid, (now) =>
       mergeNodeStatus(now, status),
     );
+    this.#statusMs = this.self.clock.monotonic();
   }
 
   /**

@@ -39,6 +39,8 @@ export interface HeartbeatSenderDependencies {
 
 /** Ticks are never exactly one period apart. */
 const TICK_TOLERANCE_MS = 500;
+/** A keepalive has the traffic counts once they have grown by this much, which takes an idle node ten minutes. */
+const TRAFFIC_STEP_BYTES = 2_000;
 
 export class HeartbeatSender {
   #isSending = false;
@@ -49,6 +51,7 @@ export class HeartbeatSender {
   /** The digest of the positions that the node link has promised to remember. */
   #rememberedDigest: string | undefined;
   #reportedFeeds = 0;
+  #reportedBytes = 0;
   #configSerial: number | undefined;
 
   /** `onBehind` is called when a reply shows that the agent has missed a change to its pods. */
@@ -122,7 +125,7 @@ export class HeartbeatSender {
     const withStatus = status ? { status } : {};
     if (!site.settings) return link.ask('heartbeat', { ...this.#positions(), ...withStatus }, agentLimits.heartbeatMs);
     if (!status && this.#rememberedDigest === digestOf(this.#positions())) {
-      const message = { digest: this.#rememberedDigest, ...this.#traffic() };
+      const message = { digest: this.#rememberedDigest, ...this.#traffic(TRAFFIC_STEP_BYTES) };
       const { reply, wantPositions } = await link.ask('keepalive', message, agentLimits.heartbeatMs);
       if (!wantPositions) return reply;
     }
@@ -133,11 +136,14 @@ export class HeartbeatSender {
     return reply;
   }
 
-  #traffic(): Pick<Heartbeat, 'traffic'> {
+  #traffic(growthMinBytes = 0): Pick<Heartbeat, 'traffic'> {
     const { bus, clock, startedMs } = this.deps;
     const traffic = bus.traffic?.();
-    const seconds = Math.round((clock.monotonic() - startedMs) / 1_000);
-    return traffic ? { traffic: [traffic.sentBytes, traffic.receivedBytes, seconds] } : {};
+    if (!traffic) return {};
+    const { sentBytes, receivedBytes } = traffic;
+    if (sentBytes + receivedBytes - this.#reportedBytes < growthMinBytes) return {};
+    this.#reportedBytes = sentBytes + receivedBytes;
+    return { traffic: [sentBytes, receivedBytes, Math.round((clock.monotonic() - startedMs) / 1_000)] };
   }
 
   #positions(): Heartbeat {

@@ -84,7 +84,7 @@ export interface Heartbeat {
   traffic?: TrafficCounts;
 }
 
-/** A `NodeTraffic` without its field names, because every heartbeat in a site carries it. */
+/** A `NodeTraffic` without its field names, because many heartbeats in a site carry it. */
 export type TrafficCounts = readonly [sentBytes: number, receivedBytes: number, seconds: number];
 
 export interface HeartbeatReply extends SiteUpdate {

@@ -20,6 +20,41 @@ test('an idle node in a site sends one digest a minute and nothing else, and its
   t.true(lease().revision > revision);
 });
 
+test("digests alone renew the times of a node's conditions every hour, but silence does not", async (t) => {
+  const { stage, link, answered, pass } = await inSite();
+  const ready = () => stage.node('node-a')!.status!.conditions!.find(({ type }) => type === 'Ready')!;
+  const before = ready();
+  await pass(3_660);
+  const renewed = ready();
+  t.true(Date.parse(renewed.lastHeartbeatTime!) - Date.parse(before.lastHeartbeatTime!) >= 3_600_000);
+  t.deepEqual([renewed.lastTransitionTime, answered('heartbeat')], [before.lastTransitionTime, []]);
+  link.isCut = true;
+  await pass(3_660);
+  t.is(ready().lastHeartbeatTime, renewed.lastHeartbeatTime);
+});
+
+test('a digest has the traffic counts only once they have grown, and the node link keeps the last ones', async (t) => {
+  const { stage, answered, pass } = await inSite();
+  const traffic = { sentBytes: 5_000, receivedBytes: 0 };
+  Object.assign(stage.bus, { traffic: () => traffic });
+  const reported = async () => {
+    await pass(60);
+    const described = await new BusDirectory(stage.bus, stage.clock)
+      .ref<NodeLinkProtocol>('node-link', 'node-a')
+      .describe({});
+    return described.traffic?.sentBytes;
+  };
+  t.is(await reported(), 5_000);
+  traffic.sentBytes += 1_999;
+  t.is(await reported(), 5_000);
+  traffic.receivedBytes++;
+  t.is(await reported(), 6_999);
+  t.deepEqual(
+    answered('keepalive').map(({ message }) => 'traffic' in message),
+    [true, false, true],
+  );
+});
+
 test('a node without a site, or one that has left it, sends a full heartbeat every five seconds', async (t) => {
   const { client, answered, pass } = await inSite();
   const patch = { metadata: { labels: { [SITE_LABEL]: null } } };

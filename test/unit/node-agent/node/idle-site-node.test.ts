@@ -11,8 +11,8 @@ test('in an idle hour, a node in a site polls nothing', async (t) => {
   t.is(stage.pod('web')?.status?.phase, 'Running');
   t.like(takeCounts(), { getSecret: 2 }, "the pod's Secret and the Ingress's were read");
   await pass(3_600);
-  // The heartbeat has the node status. The Events are of the failing probe, and the tokens for the pod and its driver.
-  t.deepEqual(takeCounts(), { keepalive: 59, heartbeat: 1, events: 2, serviceAccountToken: 3 });
+  // The Events are of the failing probe, and the tokens for the pod and its driver.
+  t.deepEqual(takeCounts(), { keepalive: 60, events: 2, serviceAccountToken: 3 });
   t.true(driverCalls.published.length > 60);
 });
 
