@@ -48,15 +48,21 @@ export function mergeNode(existing: Node, registered: Node): Node | undefined {
   return { ...existing, metadata };
 }
 
+/** An agent does not know that its node was marked as Unknown, so it reports a transition from before that. */
+function withTransitionTime(condition: Condition, before: Condition | undefined, nowMs: number): Condition {
+  if (!before?.lastTransitionTime) return condition;
+  if (before.status === condition.status) return { ...condition, lastTransitionTime: before.lastTransitionTime };
+  return before.status === 'Unknown' ? { ...condition, lastTransitionTime: formatTime(nowMs) } : condition;
+}
+
 /** The agent's conditions replace those of the same type. The transition time is kept if the status is unchanged. */
-export function mergeNodeStatus(existing: Node, reported: Node['status']): Node['status'] {
+export function mergeNodeStatus(existing: Node, reported: Node['status'], nowMs: number): Node['status'] {
   // Drop the stored list, because an empty `volumesInUse` arrives as an absent field.
   const { volumesInUse: _, ...status } = existing.status ?? {};
   const current = (status.conditions ?? []) as Condition[];
   const own = ((reported?.conditions ?? []) as Condition[]).map((condition) => {
     const before = current.find(({ type }) => type === condition.type);
-    if (!before?.lastTransitionTime || before.status !== condition.status) return condition;
-    return { ...condition, lastTransitionTime: before.lastTransitionTime };
+    return withTransitionTime(condition, before, nowMs);
   });
   const types = new Set([...own.map(({ type }) => type), NEIGHBORS_CONDITION, PEERS_CONDITION, SITE_ADDRESS_CONDITION]);
   const conditions = [...own, ...current.filter(({ type }) => !types.has(type))];

@@ -122,7 +122,7 @@ export class NodeObject {
   async #commitStatus(node: Node, status: Node['status']): Promise<void> {
     this.#status = status;
     await this.self.client.updateStatus<Node>('nodes', this.self.name, node.metadata.uid, (now) =>
-      mergeNodeStatus(now, status),
+      mergeNodeStatus(now, status, this.self.clock.now()),
     );
     this.#statusMs = this.self.clock.monotonic();
   }

@@ -39,6 +39,8 @@ export class StatusReporter {
   readonly #acknowledged = new WeakMap<PodWorker, PodStatus>();
   /** Pods whose report was rejected and will be retried after a delay. */
   readonly #rejected = new SparseSet<PodWorker>();
+  /** The pods of the batch in flight, and the readiness that the control plane has last shown for each meanwhile. */
+  readonly #inFlight = new Map<PodWorker, string | undefined>();
   #whenQuiet: ((allReported: boolean) => void)[] = [];
   #scheduled = false;
   #sending = false;
@@ -64,10 +66,17 @@ export class StatusReporter {
    * its node was considered lost, the actual status is reported again.
    */
   stored(actor: PodWorker, status: PodStatus | undefined): void {
+    if (this.#inFlight.has(actor)) return void this.#inFlight.set(actor, readinessOf(status));
     const acknowledged = this.#acknowledged.get(actor);
     if (acknowledged === undefined || readinessOf(acknowledged) === readinessOf(status)) return;
+    this.#reportAgain(actor);
+    this.#schedule();
+  }
+
+  /** Makes the next batch include the pod, even if its status has not changed. */
+  #reportAgain(actor: PodWorker): void {
     this.#acknowledged.delete(actor);
-    this.changed(actor);
+    this.#dirty.add(actor);
   }
 
   /** Sends the pending reports after the agent has registered. */
@@ -85,10 +94,7 @@ export class StatusReporter {
    * lost or the control plane could not accept the reports.
    */
   reportAll(actors: Iterable<PodWorker>): Promise<boolean> {
-    for (const actor of actors) {
-      this.#acknowledged.delete(actor);
-      this.#dirty.add(actor);
-    }
+    for (const actor of actors) this.#reportAgain(actor);
     this.#isDelayed = false;
     this.#round++;
     if (this.#dirty.size === 0) return Promise.resolve(true);
@@ -139,6 +145,7 @@ export class StatusReporter {
     const batch = this.#collect();
     if (batch.length === 0) return this.#settleQuiet();
     this.#sending = true;
+    for (const { actor, report } of batch) this.#inFlight.set(actor, readinessOf(report.status));
     const round = this.#round;
     const send = async (some: readonly Reported[]): Promise<void> => {
       const { outcomes } = await this.options.report({ reports: some.map(({ report }) => report) });
@@ -150,10 +157,11 @@ export class StatusReporter {
         this.#settle(sent, { kind: 'refused', code: 400, reason: 'BadRequest', message });
       });
     } catch (error) {
-      for (const { actor } of batch) this.#dirty.add(actor);
+      for (const { actor } of batch) this.#reportAgain(actor);
       this.#connected = false;
       this.options.onLost(error as Error);
     } finally {
+      this.#inFlight.clear();
       this.#sending = false;
       this.#schedule();
       this.#settleQuiet();
@@ -168,6 +176,7 @@ export class StatusReporter {
         { pod: actor.key, code, reason, message },
         'the control plane rejected a pod status; will retry',
       );
+      this.#acknowledged.delete(actor);
       if (this.#rejected.has(actor)) return;
       this.#rejected.add(actor);
       this.options.clock.after(agentLimits.reconnectMaxMs, () => {
@@ -179,6 +188,9 @@ export class StatusReporter {
     if (outcome?.kind === 'ok' && outcome.namespaceUid) this.options.namespaceUids?.set(actor, outcome.namespaceUid);
     this.#acknowledged.set(actor, report.status);
     actor.markReported(report.status);
+    // Another writer may have come after the commit, and its change before this reply.
+    if (this.#inFlight.get(actor) !== readinessOf(report.status)) this.#reportAgain(actor);
+    this.#inFlight.delete(actor);
   }
 }
 

@@ -186,6 +186,13 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '',
   },
   {
+    name: 'a pod stays unready if it is marked while its report is in flight',
+    module: 'node-agent/node/status-reporter.js',
+    test: 'unit/node-agent/node/status-reporter',
+    find: 'this.#inFlight.get(actor) !== readinessOf(report.status)',
+    replace: 'false',
+  },
+  {
     name: 'survivors exchange shards during a takeover',
     module: 'runtime/shards/shard-claims.js',
     test: 'simulation/takeover',

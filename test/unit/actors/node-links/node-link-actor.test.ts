@@ -79,8 +79,8 @@ test('a different machine with the same node name does not inherit its extended 
     ({ nodeInfo: { machineID }, capacity, allocatable: capacity }) as unknown as Node['status'];
   const node = { status: status('a', { cpu: '2', 'example.com/dongle': '4' }) } as Node;
   const own = { cpu: '4', 'example.com/gpu': '1' };
-  t.deepEqual(mergeNodeStatus(node, status('a', own))?.allocatable, { ...own, 'example.com/dongle': '4' } as never);
-  t.deepEqual(mergeNodeStatus(node, status('b', own))?.capacity, own as never);
+  t.deepEqual(mergeNodeStatus(node, status('a', own), 0)?.allocatable, { ...own, 'example.com/dongle': '4' } as never);
+  t.deepEqual(mergeNodeStatus(node, status('b', own), 0)?.capacity, own as never);
 });
 
 test('labels and taints that users set on a node survive an agent restart', async (t) => {

@@ -47,11 +47,14 @@ test('a node and a pod that were marked as not ready during the outage become Re
     ...object.status,
     conditions: object.status.conditions.map((condition: object) => ({ ...condition, status })),
   });
+  const beforeMs = stage.clock.now();
   await outage(session, async () => {
     await client.updateStatus('nodes', 'node-a', stage.node('node-a')!.metadata.uid, setAll('Unknown'));
     await client.updateStatus('pods', 'default/web', stage.pod('web')!.metadata.uid, setAll('False'));
   });
-  t.is(conditionOf(stage.node('node-a')!.status?.conditions, 'Ready')?.status, 'True');
+  const ready = conditionOf(stage.node('node-a')!.status?.conditions, 'Ready')!;
+  t.is(ready.status, 'True');
+  t.true(Date.parse(ready.lastTransitionTime!) > beforeMs);
   t.is(conditionOf(stage.pod('web')!.status?.conditions, 'Ready')?.status, 'True');
 });
 

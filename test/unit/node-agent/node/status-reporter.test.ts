@@ -3,6 +3,7 @@ import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
 import { StatusReporter } from '../../../../node-agent/node/status-reporter.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PodReport, ReportOutcome } from '../../../../schemas/messages/node-link.js';
+import type { PodStatus } from '../../../../schemas/meta/object.js';
 import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 import { validateUpMessage } from '../../../../schemas/messages/node-link-check.js';
@@ -67,6 +68,23 @@ test('reportAll resends a report that was in flight, since the store may have lo
   await batches[1]!.answer();
   t.true(isTold);
 });
+
+const withReadiness = (status: string) => ({ phase: 'Running', conditions: [{ type: 'Ready', status }] });
+
+for (const { shown, batchCount } of [
+  { shown: ['False'], batchCount: 2 },
+  { shown: ['False', 'True'], batchCount: 1 },
+])
+  test(`a pod that is shown as Ready=${shown.join(', then ')} before the reply is reported ${batchCount}×`, async (t) => {
+    const { reporter, batches } = reporterOf();
+    const pod = Object.assign(aPod('web'), { status: () => withReadiness('True') });
+    reporter.changed(pod);
+    await settle();
+    for (const status of shown) reporter.stored(pod, withReadiness(status) as PodStatus);
+    await batches[0]!.answer();
+    await batches[1]?.answer();
+    t.is(batches.length, batchCount);
+  });
 
 test('large statuses are sent in several requests, so that none exceeds the limit of the bus', async (t) => {
   const { reporter, batches } = reporterOf();
