@@ -75,6 +75,7 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
     {
       type: 'node-link',
       remoteType: AGENT_ACTOR_TYPE,
+      listExisting: async () => (await caches.of('nodes')).list().map(({ name }) => name),
       // An agent that lost its link would register its deleted Node again.
       isOrphan: async (node) =>
         !(await caches.of('nodes')).get(node) && dependencies.heartbeats.isSilentFor(node, ORPHAN_SILENCE_MS),

@@ -132,7 +132,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
    * awards wait for its report of what it runs.
    */
   async #syncIfBehind(): Promise<void> {
-    const pong = await ping(this.self.bus, this.self.name, GREET_MS);
+    const pong = await ping(this.self.bus, this.self.name, GREET_MS, { isNewLink: true });
     if (!pong || this.#stopped) return;
     this.deps.heartbeats.record(this.self.name);
     const cache = await this.deps.pods.cache();

@@ -5,7 +5,7 @@
  */
 import type { Ask, Subscription } from '../../bus/bus.js';
 import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
-import type { NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
+import type { NodeDownProtocol, NodePing, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ConfigMap, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
 import { Connectivity } from '../offline/connectivity.js';
@@ -366,7 +366,7 @@ export class NodeAgent {
 
   #onRequest(ask: Ask, metrics: LazyCustomMetrics): Promise<unknown> {
     const { desired, registration, backups } = this.#instance;
-    if (ask.method === 'ping') registration.resumeSoon();
+    if (ask.method === 'ping') registration.handlePing((ask.message ?? {}) as NodePing);
     return handleNodeRequest(ask, {
       desired,
       volumes: this.#deps.volumes,

@@ -9,7 +9,7 @@ import type { Random } from '../../runtime/process/random.js';
 import { backOffMs, withJitter } from '../../schemas/back-off.js';
 import { BadRequestError, StatusError, TooManyRequestsError } from '../../schemas/errors.js';
 import { isDuplicateRefusal, REFUSED_RETRY_MS } from '../../schemas/messages/node-identity.js';
-import type { DesiredPods } from '../../schemas/messages/node-link.js';
+import type { DesiredPods, NodePing } from '../../schemas/messages/node-link.js';
 import { restorePods } from '../../schemas/messages/pod-difference.js';
 import { digestOfPod, digestOfPods } from '../../schemas/messages/session-digests.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
@@ -77,7 +77,7 @@ export class Registration {
   async start(): Promise<void> {
     if (this.#stopped) return;
     const registered = new Promise<void>((resolve) => this.#whenRegistered.push(resolve));
-    this.#onGap = this.deps.bus.onGap(() => this.resumeSoon());
+    this.#onGap = this.deps.bus.onGap(() => this.#resumeIfInSite());
     void this.register();
     await registered;
   }
@@ -104,14 +104,20 @@ export class Registration {
     this.#retryLater();
   }
 
-  /**
-   * Called when the bus has reconnected or a host has pinged the node, as a new node link does. Messages may have been
-   * missed, and a node in a site would otherwise wait for a long heartbeat interval or backoff to find out.
-   */
-  resumeSoon(): void {
-    const { random, site } = this.deps;
+  /** A new node link sends no pods until the session is resumed, so the agent waits for no heartbeat or backoff. */
+  handlePing({ isNewLink }: NodePing): void {
+    if (isNewLink && !this.#isRegistering) this.#resumeSoon();
+    else this.#resumeIfInSite();
+  }
+
+  /** Messages may have been missed, and a node in a site would wait for a long interval to find out. */
+  #resumeIfInSite(): void {
+    if (this.deps.site.settings) this.#resumeSoon();
+  }
+
+  #resumeSoon(): void {
     const hasStarted = this.#onGap !== undefined;
-    if (site.settings && hasStarted) this.#connectAfter(withJitter(agentLimits.resumeSoonMs, random));
+    if (hasStarted) this.#connectAfter(withJitter(agentLimits.resumeSoonMs, this.deps.random));
   }
 
   /** With `ifDue`, a node in a site skips the heartbeat unless its interval has passed or its status has changed. */

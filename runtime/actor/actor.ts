@@ -82,6 +82,8 @@ export interface ActorDefinition {
    * auctioneer.
    */
   readonly resident?: readonly string[];
+  /** Lists the actors that exist, such as one per node. They too start when their shard is claimed, but only once. */
+  readonly listExisting?: () => Promise<readonly string[]>;
   /** Homes by actor name. All actors and controllers with the same home run on the same host. */
   readonly homes?: Readonly<Record<string, string>>;
   /** Whether the actor's object no longer exists. The host then stops the actor, until its next message. */

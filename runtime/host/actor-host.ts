@@ -124,8 +124,20 @@ export class ActorHost implements ShardServer {
 
   /** Serves newly claimed shards. Their residents start in the background and are retried if they fail. */
   async open(type: string, tokens: ReadonlyMap<number, OwnerToken>): Promise<void> {
+    const definition = this.#definitions.get(type)!;
     // A failed start is logged and retried by #activate.
-    for (const started of this.#open(this.#definitions.get(type)!, tokens)) started.catch(() => {});
+    for (const started of this.#open(definition, tokens)) started.catch(() => {});
+    this.#startExisting(definition, tokens).catch(() => {}); // They then start with their next message.
+  }
+
+  async #startExisting(
+    { type, listExisting }: ActorDefinition,
+    tokens: ReadonlyMap<number, OwnerToken>,
+  ): Promise<void> {
+    for (const name of (await listExisting?.()) ?? []) {
+      const shard = this.#shardOf(type, name);
+      if (shard && shard.token === tokens.get(shard.slot) && !shard.activations.has(name)) this.#activate(shard, name);
+    }
   }
 
   #open(definition: ActorDefinition, tokens: ReadonlyMap<number, OwnerToken>): Promise<Actor>[] {

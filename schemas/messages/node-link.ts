@@ -318,13 +318,18 @@ export interface NodeDownProtocol {
   traceParents(message: TraceParents): void;
 }
 
+export interface NodePing {
+  /** The sender is the node's link, and has just started. */
+  readonly isNewLink?: boolean;
+}
+
 /** Requests from hosts to the agent, on the agent's own subject. Agents of earlier releases support only `ping`. */
 export interface NodeAskProtocol {
   /**
    * Checks that the agent is alive. The reply has the store generation of pods at which the agent has reported all of
    * its running pods to the control plane.
    */
-  ping(message: Record<string, never>): NodePong;
+  ping(message: NodePing): NodePong;
   /** Discards the agent's instance. The next one starts after the reply. Fails with a Conflict while one is starting. */
   killActor(message: Record<string, never>): AgentRestarts;
   /** Creates the directory for a claim's volume if it does not exist, and returns its path. */
