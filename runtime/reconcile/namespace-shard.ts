@@ -4,8 +4,8 @@ import { namespaceShard } from '../snapshots/slots.js';
 import { namespaceShardRoutes, type Routes } from '../views/pod-routes.js';
 import { type View, type ViewChange, Views, type ViewSpec } from '../views/view.js';
 
-/** Every listener of every shard asks about the same key in turn. */
-let last = { key: '', count: 0, slot: 0 };
+/** Every listener of every shard asks about the same key in turn, and a scan about one namespace after another. */
+let last = { prefix: '', count: 0, slot: 0 };
 
 export class NamespaceShard {
   constructor(
@@ -20,10 +20,10 @@ export class NamespaceShard {
   /** A key without a namespace, such as a node's, belongs to every shard. */
   has(key: ObjectKey): boolean {
     const { count } = this;
-    if (key !== last.key || count !== last.count) {
+    if (count !== last.count || !key.startsWith(last.prefix)) {
       const slash = key.indexOf('/');
       if (slash < 0) return true;
-      last = { key, count, slot: namespaceShard(key.slice(0, slash), count) };
+      last = { prefix: key.slice(0, slash + 1), count, slot: namespaceShard(key.slice(0, slash), count) };
     }
     return last.slot === this.slot;
   }

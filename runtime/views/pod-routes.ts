@@ -2,11 +2,13 @@
  * The routes of pod changes. Every pod is on the route of its namespace and, once it is bound, on that of its node. A
  * pod never leaves a route, because neither can change. The owners of pods are on the routes of their namespaces.
  */
+import { parseCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { slotsOf } from '../snapshots/slots.js';
-import type { Selectables } from '../snapshots/snapshot-store.js';
+import type { Selectables, StoredSnapshot } from '../snapshots/snapshot-store.js';
 import {
   NAMESPACE_ROUTES,
+  namespaceOfKey,
   namespaceRouteOf,
   namespaceRoutesOfShard,
   nodeRouteOf,
@@ -70,19 +72,33 @@ export function limitToRoutes<T extends RoutedState>(routes: Routes, state: T): 
   return { ...state, bytes: state.bytes && encodeSummary(state.bytes, state.object), object: undefined };
 }
 
-export function isOnRoutes(routes: Routes, { key, bytes, selectables }: RoutedState): boolean {
+export function isOnRoutes(routes: Routes, { key, bytes, object, selectables }: RoutedState): boolean {
   if (key === undefined) return false;
-  if (covers(routes, namespaceRoute(key.slice(0, key.indexOf('/'))))) return true;
+  if (hasNamespaceOfKey(routes, key)) return true;
   if (routes <= EVERY_NAMESPACE) return false;
-  const isOwn = (node: string | undefined) => Boolean(node) && covers(routes, nodeRoute(node!));
-  if (selectables?.fields) return isOwn(selectables.fields['spec.nodeName']);
+  if (selectables?.fields) return hasNode(routes, selectables.fields['spec.nodeName']);
   if (!bytes) return true; // The reader must fetch it from the log, and decides then.
-  // Parse only the pods that mention one of the nodes. A label may be named `nodeName` too.
+  return mentionsNode(routes, bytes) && hasNode(routes, ((object ?? parseCanonical(bytes)) as Pod).spec.nodeName);
+}
+
+/** Adds the parsed object if `isOnRoutes` needs it, so that the pod's cache entry need not parse it again. */
+export function withNeededObject(routes: Routes, snapshot: StoredSnapshot): StoredSnapshot & RoutedState {
+  const { key, bytes } = snapshot;
+  const isNeeded = routes > EVERY_NAMESPACE && !hasNamespaceOfKey(routes, key) && mentionsNode(routes, bytes);
+  return isNeeded ? { ...snapshot, object: parseCanonical(bytes) } : snapshot;
+}
+
+const hasNamespaceOfKey = (routes: Routes, key: string): boolean => covers(routes, namespaceRoute(namespaceOfKey(key)));
+
+const hasNode = (routes: Routes, node: string | undefined): boolean =>
+  Boolean(node) && covers(routes, nodeRoute(node!));
+
+/** Much cheaper than parsing, but not enough to decide, because a label may be named `nodeName` too. */
+function mentionsNode(routes: Routes, bytes: Uint8Array): boolean {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   for (let at = text.indexOf(NODE_NAME); at >= 0; at = text.indexOf(NODE_NAME, at + 1)) {
     const from = at + NODE_NAME.length;
-    if (isOwn(text.toString('utf8', from, text.indexOf('"', from))))
-      return isOwn((JSON.parse(text.toString()) as Pod).spec.nodeName);
+    if (hasNode(routes, text.toString('utf8', from, text.indexOf('"', from)))) return true;
   }
   return false;
 }

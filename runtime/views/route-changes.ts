@@ -13,7 +13,7 @@ import {
   StoreUnavailableError,
 } from '../snapshots/snapshot-store.js';
 import type { ChangeFeed } from './change-feed.js';
-import { covers, isOnRoutes, limitToRoutes, partOf, type Routes, SUMMARIES } from './pod-routes.js';
+import { covers, isOnRoutes, limitToRoutes, partOf, type Routes, SUMMARIES, withNeededObject } from './pod-routes.js';
 import type { CacheEntry } from './resource-cache.js';
 import { isSummaryEntry } from './summary-entry.js';
 import type { Amendment, TypeCache } from './type-cache.js';
@@ -95,8 +95,10 @@ export class RouteLoad {
 
   #add(page: readonly StoredSnapshot[]): void {
     const amendments = page.flatMap((snapshot): Amendment[] => {
-      const state = this.#isNeeded(snapshot) && limitToRoutes(this.routes.current, snapshot);
-      const isNewForm = state === snapshot || !this.#cache.withSummaries.get(snapshot.key);
+      if (!this.#isNeeded(snapshot)) return [];
+      const whole = withNeededObject(this.routes.current, snapshot);
+      const state = limitToRoutes(this.routes.current, whole);
+      const isNewForm = state === whole || !this.#cache.withSummaries.get(snapshot.key);
       return state && isNewForm ? [{ key: snapshot.key, state }] : [];
     });
     this.#isAmending = true;

@@ -17,7 +17,7 @@ export const routingMutations: readonly Mutation[] = [
   {
     name: 'pods are not routed by node',
     module: 'runtime/views/pod-routes.js',
-    find: "return isOwn(selectables.fields['spec.nodeName']);",
+    find: "return hasNode(routes, selectables.fields['spec.nodeName']);",
     replace: 'return false;',
   },
   {
@@ -65,7 +65,7 @@ export const routingMutations: readonly Mutation[] = [
   {
     name: 'a load keeps the summary of a pod that is now needed whole',
     module: 'runtime/views/route-changes.js',
-    find: 'state === snapshot ||',
+    find: 'state === whole ||',
     replace: '',
   },
   {
