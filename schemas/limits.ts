@@ -184,6 +184,8 @@ export const reconcile = {
 
 /** Kubernetes Events. As in client-go's correlator: a burst of 25 per object and source, then one every 5 minutes. */
 export const events = {
+  /** An Event is deleted this long after its last occurrence, like kube-apiserver's `--event-ttl`. */
+  ttlMs: 3_600_000,
   burstPerObject: 25,
   refillMs: 300_000,
   queueMax: 10_000,

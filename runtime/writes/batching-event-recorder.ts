@@ -35,11 +35,14 @@ interface TokenBucket {
   atMs: number;
 }
 
+const FORGET_EVERY_MS = 60_000;
+
 export class BatchingEventRecorder {
   readonly #events = new Map<string, TrackedEvent>();
   readonly #buckets = new Map<string, TokenBucket>();
   readonly #queue = new RoundRobinQueue<TrackedEvent>();
   #lastSource = '';
+  #forgottenMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #dropped = 0;
   #stopped = false;
@@ -67,6 +70,7 @@ export class BatchingEventRecorder {
 
   #record(event: Recorded, client: ResourceClient): void {
     if (this.#stopped) return;
+    this.#forgetOld();
     const { involved, component } = event;
     const source = `${component}|${involved.uid}`;
     if (!this.#isAllowed(source)) return void this.#dropped++;
@@ -79,6 +83,20 @@ export class BatchingEventRecorder {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
+  }
+
+  /** Forgets the Events that have expired, and the buckets that are full again. The Events are in order of last use. */
+  #forgetOld(): void {
+    const nowMs = this.clock.monotonic();
+    if (nowMs - this.#forgottenMs < FORGET_EVERY_MS) return;
+    this.#forgottenMs = nowMs;
+    const expiredMs = this.clock.now() - limits.ttlMs;
+    for (const [key, { lastMs }] of this.#events) {
+      if (lastMs >= expiredMs) break;
+      this.#events.delete(key);
+    }
+    for (const [source, bucket] of this.#buckets)
+      if (tokensOf(bucket, nowMs) === limits.burstPerObject) this.#buckets.delete(source);
   }
 
   #first(key: string, event: Recorded, client: ResourceClient): void {
@@ -173,7 +191,7 @@ export class BatchingEventRecorder {
   #isAllowed(source: string): boolean {
     const nowMs = this.clock.monotonic();
     const allowance = this.#buckets.get(source) ?? { left: limits.burstPerObject, atMs: nowMs };
-    const left = Math.min(limits.burstPerObject, allowance.left + (nowMs - allowance.atMs) / limits.refillMs);
+    const left = tokensOf(allowance, nowMs);
     // Marks the entry as most recently used. Skipped for consecutive Events of one source, because V8's lookup walks
     // every deleted entry of a key.
     if (source !== this.#lastSource) this.#buckets.delete(source);
@@ -183,6 +201,9 @@ export class BatchingEventRecorder {
     return left >= 1;
   }
 }
+
+const tokensOf = ({ left, atMs }: TokenBucket, nowMs: number): number =>
+  Math.min(limits.burstPerObject, left + (nowMs - atMs) / limits.refillMs);
 
 /** Returns false if the Event does not exist, for example because it has expired. */
 async function updateCount({ client, namespace, name, count, lastMs }: TrackedEvent): Promise<boolean> {

@@ -3,6 +3,7 @@
  * has to watch all Events, which make up more than half of a cluster's writes. It scans them in small batches every 30
  * seconds.
  */
+import { events as eventLimits } from '../../../schemas/limits.js';
 import type { Event } from '../../../schemas/meta/object.js';
 import { encodedCreationMs } from '../../../schemas/meta/encoded-creation-time.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -13,8 +14,6 @@ import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { inBatches } from '../in-batches.js';
 import { unlessGone } from '../write-errors.js';
 
-/** kube-apiserver's --event-ttl. */
-const EVENT_TTL_MS = 3_600_000;
 const ROUND_MS = 30_000;
 /** Events per batch. This bounds how long the scan blocks the process. */
 const SCAN_BATCH_MAX = 1_000;
@@ -47,7 +46,7 @@ export class EventExpiry {
   }
 
   async #sweep(events: Iterator<OwnedEvent>): Promise<void> {
-    const oldestMs = this.clock.now() - EVENT_TTL_MS;
+    const oldestMs = this.clock.now() - eventLimits.ttlMs;
     const { old, isLast } = nextCreatedBy(oldestMs, events);
     // The next scan retries failed deletes.
     await inBatches(old, (event) => this.#deleteUnlessSeenAfter(oldestMs, event)).catch(() => undefined);

@@ -97,7 +97,7 @@ export class GarbageCollector implements Controller {
 
   #changed(type: string, before: OwnershipInfo | undefined, after: OwnershipInfo | undefined): void {
     if (before && before.uid !== after?.uid) {
-      this.#misplaced.noteDeleted(before.uid);
+      this.#misplaced.noteDeleted(before.uid, this.#context.clock.monotonic());
       for (const { type: other, item } of this.#dependentsOf(before.uid)) this.#enqueue(other, item.key);
       this.#enqueueOwners(before);
     }

@@ -8,18 +8,24 @@ import type { Dependent } from './dependent-writes.js';
 import { kindOfOwner } from './owner-states.js';
 
 const DELETED_MAX = 10_000;
+/** By then the dependents of a deleted object have been collected. */
+const FORGET_EVERY_MS = 300_000;
 
 export class MisplacedOwners {
   /** The UIDs of recently deleted objects. They are the usual missing owners, and need no search. */
   readonly #deleted = new Set<string>();
+  #forgottenMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly kinds: KindCatalog,
     private readonly viewOf: (type: string) => View<OwnershipInfo> | undefined,
   ) {}
 
-  noteDeleted(uid: string): void {
-    if (this.#deleted.size >= DELETED_MAX) this.#deleted.clear();
+  noteDeleted(uid: string, nowMs: number): void {
+    if (this.#deleted.size >= DELETED_MAX || nowMs - this.#forgottenMs >= FORGET_EVERY_MS) {
+      this.#deleted.clear();
+      this.#forgottenMs = nowMs;
+    }
     this.#deleted.add(uid);
   }
 

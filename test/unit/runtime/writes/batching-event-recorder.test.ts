@@ -51,6 +51,19 @@ test('an event that repeats after its Event has expired starts a new series', as
   t.is(object['firstTimestamp'], object['lastTimestamp']);
 });
 
+test('the recorder remembers an event for as long as its Event lasts', async (t) => {
+  const clock = new ManualClock();
+  const writes: string[] = [];
+  const client = { create: async () => writes.push('create'), patch: async () => writes.push('patch') };
+  const recorder = new BatchingEventRecorder(clock).by(client as unknown as ResourceClient);
+  for (const afterMs of [0, limits.ttlMs - 2_000, limits.ttlMs]) {
+    await clock.advance(afterMs);
+    recorder.record(about('web', 'Probe failed'));
+    await clock.advance(1_000);
+  }
+  t.deepEqual(writes, ['create', 'patch', 'create']);
+});
+
 test('a flood of events about one object is rate limited without affecting other objects', async (t) => {
   const { clock, all, recorder, written } = await aRecorder();
   for (let i = 0; i < 500; i++) recorder.record(about('noisy', `message ${i}`));
