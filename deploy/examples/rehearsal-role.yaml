@@ -16,7 +16,11 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations, mutatingadmissionpolicies, validatingadmissionpolicies]
     verbs: [list]
-  # Optional: `apply` can recognize an unchanged object of any built-in type that it may list, except Secrets.
-  - apiGroups: ["", networking.k8s.io, autoscaling, batch]
-    resources: [services, ingresses, networkpolicies, horizontalpodautoscalers, cronjobs]
+  # The rest is optional. Without it, the changes that depend on these types are unknown.
+  - apiGroups: ["", networking.k8s.io]
+    resources: [services, ingresses, networkpolicies]
+    verbs: [list]
+  # `apply` compares each manifest, except a Secret, with its object. Add the custom resources that your manifests have.
+  - apiGroups: [autoscaling, batch, networking.k8s.io, rbac.authorization.k8s.io, apiextensions.k8s.io]
+    resources: [horizontalpodautoscalers, cronjobs, ingressclasses, roles, rolebindings, clusterroles, clusterrolebindings, customresourcedefinitions]
     verbs: [list]

@@ -8,6 +8,10 @@ export interface RehearsalRequest {
   readonly copy: ClusterCopy;
   readonly question: Question;
   readonly seed: number;
+  /** The names of the doubts that do not count. */
+  readonly accepted?: readonly string[];
+  /** Whether an untried change makes the result unknown. */
+  readonly isStrict?: boolean;
 }
 
 /** Enough for the largest copy. Node's heap flags take precedence. */

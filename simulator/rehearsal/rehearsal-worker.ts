@@ -9,6 +9,6 @@ const post = (message: unknown) => parentPort!.postMessage(message);
 
 setGeneratedDirectory(fileURLToPath(new URL('../schemas/openapi/generated', import.meta.url)));
 // A rejection ends the thread, whose parent receives the error.
-parentPort!.on('message', ({ copy, question, seed }: RehearsalRequest) => {
-  void new Rehearsal(copy, question, seed, post).answer().then(post);
+parentPort!.on('message', (request: RehearsalRequest) => {
+  void new Rehearsal(request, post).answer().then(post);
 });

@@ -1,5 +1,6 @@
 /** A cluster's sanitized objects, and the questions that can be asked about them. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { Doubt } from './doubts.js';
 
 export interface ClusterCopy {
   /** In RFC 3339 format. Virtual time starts here. */
@@ -7,7 +8,7 @@ export interface ClusterCopy {
   readonly isTroupe: boolean;
   /** The types that could not be listed. */
   readonly unreadable: readonly string[];
-  /** By type. */
+  /** By type. A type of ROUTING_TYPES is absent if it could not be listed, or if an older version saved the copy. */
   readonly objects: Readonly<Record<string, readonly KubeObject[]>>;
 }
 
@@ -17,16 +18,49 @@ export interface NodeStep {
   readonly nodes: readonly string[];
 }
 
-export interface ObjectStep {
+/** A request as webhooks and admission policies match it. */
+export interface Write {
+  readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
+  readonly group: string;
+  /** Such as `pods` or `pods/eviction`. */
+  readonly resource: string;
+  readonly namespace?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The changes of one object whose effect only real containers would show. */
+export interface Untried {
+  /** `namespace/kind/name`, or `kind/name`. */
+  readonly object: string;
+  readonly fields: readonly string[];
+}
+
+export interface Warning {
+  readonly object: string;
+  readonly text: string;
+}
+
+/** What the manifests themselves show, without a run. */
+export interface Remarks {
+  /** Harm, such as an invalid manifest. */
+  readonly problems: readonly string[];
+  readonly doubts: readonly Doubt[];
+  readonly untried: readonly Untried[];
+  readonly warnings: readonly Warning[];
+}
+
+export interface ObjectStep extends Remarks {
   readonly action: 'apply' | 'delete';
   readonly title: string;
-  /** For `apply`, these are already merged with the existing objects. */
+  /** Those of the copied types. For `apply`, they are already merged with the existing objects. */
   readonly objects: readonly KubeObject[];
-  /** What the manifests may change besides `objects`, such as `Service shop/web`. */
-  readonly skipped: readonly string[];
-  /** The errors of invalid manifests. */
-  readonly refusals: readonly string[];
+  /** Of all types, by object. */
+  readonly writes: Readonly<Record<string, Write>>;
+  /** The keys after the step, as far as they are known, by `ConfigMap namespace/name` and `Secret namespace/name`. */
+  readonly keys: Readonly<Record<string, readonly string[]>>;
 }
+
+export const NO_REMARKS: Remarks = { problems: [], doubts: [], untried: [], warnings: [] };
 
 export type Step = NodeStep | ObjectStep;
 
@@ -48,6 +82,16 @@ export const REQUIRES = 'troupe-rehearsal/requires';
 /** Webhooks and admission policies are copied only to report what they match. They do not run. */
 export const isAdmissionType = (type: string): boolean => type.endsWith('.admissionregistration.k8s.io');
 
+/** These decide which pods get traffic. They are compared with a run's pods, and no controller sees them. */
+export const ROUTING_TYPES = ['services', 'ingresses.networking.k8s.io', 'networkpolicies.networking.k8s.io'];
+
+/** Whether a run's store and controllers get the objects of a copied type. */
+export const isStoredType = (type: string): boolean => !isAdmissionType(type) && !ROUTING_TYPES.includes(type);
+
+/** The name of an object in reports, in the form of a workload's. */
+export const idOf = ({ kind, metadata }: KubeObject): string =>
+  [metadata.namespace, kind.toLowerCase(), metadata.name].filter(Boolean).join('/');
+
 export const objectsOf = <T = KubeObject>(copy: ClusterCopy, type: string): readonly T[] =>
   (copy.objects[type] ?? []) as readonly T[];
 
@@ -59,3 +103,16 @@ export const requiredNames = ({ metadata }: KubeObject, kind: 'ConfigMap' | 'Sec
 /** Returns the keys of the ConfigMaps or Secrets that a pod needs. */
 export const requiredKeys = (pod: KubeObject, kind: 'ConfigMap' | 'Secret'): string[] =>
   requiredNames(pod, kind).map((name) => `${pod.metadata.namespace}/${name}`);
+
+export interface RequiredEntry {
+  /** `ConfigMap namespace/name` or `Secret namespace/name`. */
+  readonly source: string;
+  readonly key: string;
+}
+
+/** Returns the single keys that a pod needs of ConfigMaps and Secrets. */
+export const requiredEntries = (pod: KubeObject): RequiredEntry[] =>
+  requiredNames(pod, 'Key').map((text) => {
+    const [key = '', , kind, name] = text.split(' ');
+    return { source: `${kind} ${pod.metadata.namespace}/${name}`, key };
+  });

@@ -1,12 +1,13 @@
 /** The result of a rehearsal, which `-o json` prints. */
-import type { Question } from './cluster-copy.js';
+import type { Question, Untried, Warning } from './cluster-copy.js';
+import type { NamedDoubt } from './doubts.js';
 
 /** From worst to best. */
 export const EFFECTS = ['deleted', 'staysDown', 'down', 'stuck', 'degraded', 'blocks', 'unknown', 'recovers'] as const;
 export type Effect = (typeof EFFECTS)[number];
 export type Verdict = 'safe' | 'harm' | 'unknown';
 
-/** What a step does to one workload. */
+/** What a step does to one workload, or to a Service whose workloads stay up. */
 export interface Outcome {
   /** `namespace/kind/name`. */
   readonly workload: string;
@@ -14,6 +15,8 @@ export interface Outcome {
   readonly blocksDrain: boolean;
   /** The numbers of pods that serve. */
   readonly ready: { readonly before: number; readonly lowest: number; readonly after: number; readonly wanted: number };
+  /** Only if it is down because it has fewer ready pods than this PodDisruptionBudget needs. */
+  readonly budget?: { readonly name: string; readonly needed: number } | undefined;
   /** Absent if the workload does not go down, or is not known to return. */
   readonly downSeconds?: number | undefined;
   readonly causes: readonly string[];
@@ -40,6 +43,8 @@ export interface Weakness {
   /** The title of the smallest scenario that takes it down. */
   readonly failure?: string;
   readonly fix?: string;
+  /** The fix as a strategic merge patch, if it changes the manifest. It has been rehearsed. */
+  readonly patch?: object;
   readonly doubts: readonly string[];
 }
 
@@ -56,9 +61,16 @@ export interface Report {
   readonly trafficSeconds?: number;
   /** Gaps that rule out the verdict `safe`. */
   readonly doubts: readonly string[];
+  /** The names for `--accept` of all doubts in the report, and the doubts that it has accepted. */
+  readonly namedDoubts: readonly NamedDoubt[];
+  /** With `--strict`, these rule out the verdict `safe` too. */
+  readonly untried: readonly Untried[];
+  readonly warnings: readonly Warning[];
   readonly notSimulated: readonly string[];
 }
 
 export const isOutage = ({ effect }: Outcome): boolean => effect === 'down' || effect === 'staysDown';
 export const verdictOfEffect = (effect: Effect): Verdict =>
   effect === 'recovers' ? 'safe' : effect === 'unknown' ? 'unknown' : 'harm';
+export const worstFirst = (a: Outcome, b: Outcome): number =>
+  EFFECTS.indexOf(a.effect) - EFFECTS.indexOf(b.effect) || a.ready.after - b.ready.after;

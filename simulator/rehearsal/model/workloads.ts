@@ -1,8 +1,9 @@
 /** Groups pods into the workloads that a report names. */
 import { MIRROR } from '../../../schemas/kinds/pod/pod-annotations.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
-import { controllerOf, type KubeObject, type Node, type Pod } from '../../../schemas/meta/object.js';
+import { controllerOf, type Job, type KubeObject, type Node, type Pod } from '../../../schemas/meta/object.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
+import { podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
 
 export const WORKLOAD_TYPES = [
   'deployments.apps',
@@ -32,6 +33,27 @@ export const readinessOf = ({ status }: Node | Pod): string | undefined =>
 
 /** Such a workload does not replace the pod of a lost node. */
 export const isPerNode = ({ kind }: Workload): boolean => kind === 'DaemonSet' || kind === 'StaticPod';
+
+export const namespaceOf = ({ id }: Workload): string => id.slice(0, id.indexOf('/'));
+
+interface NodeStates {
+  isOnDeadNode(pod: Pod): boolean;
+}
+
+/** `old` is the workload before the step. */
+export function countWanted(workload: Workload, state: NodeStates, old = workload): number {
+  const { object, kind, isDeleted } = workload;
+  const pods = [...workload.pods.values()];
+  const countActive = (of: Workload) => [...of.pods.values()].filter((pod) => !pod.metadata.deletionTimestamp).length;
+  if (isDeleted) return 0;
+  if (isPerNode(workload)) {
+    const missing = Math.max(0, (object ? podCountsOf(object).wanted : 0) - pods.length);
+    return missing + pods.filter((pod) => !state.isOnDeadNode(pod)).length;
+  }
+  if (object && kind !== 'Job') return podCountsOf(object).wanted;
+  const isJobDue = object && !(object as Job).status?.conditions?.some(({ status }) => status === 'True');
+  return Math.max(countActive(old), countActive(workload), isJobDue ? 1 : 0);
+}
 
 export class Workloads {
   readonly all = new Map<string, Workload>();

@@ -4,11 +4,11 @@ import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js
 import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
 import { encodeCanonical } from '../../../schemas/meta/canonical.js';
 import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
-import { type ClusterCopy, isAdmissionType } from '../model/cluster-copy.js';
+import { type ClusterCopy, isStoredType } from '../model/cluster-copy.js';
 
 /** Encodes the objects once, for any number of runs. */
 export function encodeCopy(copy: ClusterCopy): (store: SnapshotStore) => Promise<unknown> {
-  const lists = Object.entries(copy.objects).filter(([type]) => !isAdmissionType(type));
+  const lists = Object.entries(copy.objects).filter(([type]) => isStoredType(type));
   const uids = new Set(lists.flatMap(([, objects]) => objects.map(({ metadata }) => metadata.uid)));
   const version = { revision: 0, storeGeneration: 0, runId: '', slot: 0 }; // The store assigns its own.
   const encode = (object: KubeObject) => {

@@ -10,24 +10,36 @@ import { conditionOf } from '../../../schemas/meta/conditions.js';
 import {
   controllerOf,
   keyOfObject,
+  type KubeObject,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
 } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
-import { requiredKeys } from '../model/cluster-copy.js';
+import { type ObjectStep, requiredEntries, requiredKeys } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
+import { predictionOf } from '../model/templates.js';
 
 const STOP_MS = 2_000;
 /** A longer time than `max` until Ready comes from a later restart, not from the start. */
 const START_MS = { min: 1_000, usual: 5_000, max: 540_000 };
 const RETRY_MS = 20_000;
+/** How long a liveness probe with the default settings takes to fail. */
+const LIVENESS_MS = 30_000;
 
 const templateOf = (pod: Pod): string =>
   `${(controllerOf(pod) ?? pod.metadata).uid} ${pod.metadata.labels?.['controller-revision-hash']}`;
 const timeOf = ({ status }: Pod, type: string): number =>
   parseTime(conditionOf(status?.conditions, type)?.lastTransitionTime ?? '');
+
+/** Returns why no pod can start with these requirements, if a ConfigMap is known to lack one of its keys. */
+export function findMissingKey(pod: KubeObject, keys: ObjectStep['keys']): string | undefined {
+  const missing = requiredEntries(pod).find(
+    ({ source, key }) => source.startsWith('ConfigMap') && keys[source]?.includes(key) === false,
+  );
+  return missing && `${missing.source} has no key ${missing.key}`;
+}
 
 export class Kubelets {
   readonly #handled = new Set<string>();
@@ -42,6 +54,7 @@ export class Kubelets {
     private readonly state: ClusterState,
     private readonly clock: Clock,
     private readonly client: ResourceClient,
+    private readonly keys: ObjectStep['keys'],
   ) {
     for (const pod of initial.of<Pod>('pods').values()) {
       if (!pod.spec.nodeName || pod.metadata.deletionTimestamp) continue;
@@ -63,12 +76,18 @@ export class Kubelets {
     else this.#later(this.#startMsOf(pod), pod, () => this.#start(pod));
   }
 
-  /** Returns why a bound pod cannot become ready. */
+  /** Returns why a bound pod cannot become ready, or stay ready. */
   findObstacle(pod: Pod): string | undefined {
+    return this.#findStartObstacle(pod) ?? predictionOf(pod)?.failure?.cause;
+  }
+
+  #findStartObstacle(pod: Pod): string | undefined {
     const unready = this.#unready.get(templateOf(pod));
     if (unready) return `pod ${unready} is not ready now, so its replacements are assumed not to be`;
     const missing = requiredKeys(pod, 'ConfigMap').find((key) => !this.state.of('configmaps').has(key));
     if (missing) return `ConfigMap ${missing} does not exist`;
+    const missingKey = findMissingKey(pod, this.keys);
+    if (missingKey) return missingKey;
     for (const { key } of claimsOf(pod).filter((claim) => this.#attachesToOneNode(claim.key)))
       for (const user of this.#users.get(key) ?? []) {
         const other = this.state.of<Pod>('pods').get(user);
@@ -102,8 +121,16 @@ export class Kubelets {
 
   async #start(pod: Pod): Promise<void> {
     if (this.#handled.has(`stop ${pod.metadata.uid}`)) return;
-    if (this.findObstacle(pod)) this.#later(RETRY_MS, pod, () => this.#start(pod));
-    else await this.#report(pod, 'Running', 'True');
+    if (this.#findStartObstacle(pod)) return this.#later(RETRY_MS, pod, () => this.#start(pod));
+    const failure = predictionOf(pod)?.failure;
+    if (failure && !failure.isReadyAtFirst) return;
+    await this.#report(pod, 'Running', 'True');
+    if (failure) this.#later(LIVENESS_MS, pod, () => this.#failLiveness(pod));
+  }
+
+  /** The restarts back off, so the pod is soon unready for most of the time. */
+  async #failLiveness(pod: Pod): Promise<void> {
+    if (!this.#handled.has(`stop ${pod.metadata.uid}`)) await this.#report(pod, 'Running', 'False');
   }
 
   async #stop(pod: Pod): Promise<void> {

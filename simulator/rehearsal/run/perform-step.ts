@@ -9,19 +9,24 @@ import {
   type Node,
   type Pod,
   type PodDisruptionBudget,
+  type Service,
 } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { hasFinished, staysOnNode } from '../../../schemas/workloads/drain-rules.js';
-import { objectsOf, type Step } from '../model/cluster-copy.js';
+import { isStoredType, objectsOf, type Step } from '../model/cluster-copy.js';
+import { doubt } from '../model/doubts.js';
 import type { Run } from './run.js';
 import { reportLostNeighbors } from './neighbors.js';
 
 /** K3s and RKE2 can run etcd on nodes of its own. */
-const QUORUM_LABELS = [CONTROL_PLANE_LABEL, 'node-role.kubernetes.io/etcd'];
+export const QUORUM_LABELS = [CONTROL_PLANE_LABEL, 'node-role.kubernetes.io/etcd'];
+
+const VOTERS_UNKNOWN =
+  'the control plane keeps working only if most voting control-plane nodes remain, which `troupe machines` shows';
 
 export async function performStep(run: Run, step: Step): Promise<void> {
   if ('nodes' in step) return (step.action === 'drain' ? drain : lose)(run, step.nodes);
-  run.problems.push(...step.refusals);
+  run.problems.push(...step.problems);
   await (step.action === 'apply' ? apply : remove)(run, step.objects);
   for (const [key, { metadata }] of run.initial.of('persistentvolumeclaims')) {
     const isEphemeral = metadata.ownerReferences?.[0]?.kind === 'Pod';
@@ -91,15 +96,15 @@ function checkQuorum(run: Run, nodes: readonly string[], label: string): boolean
   }
   // Either the first node or three nodes vote. Troupe records which in Secrets.
   if (run.state.copy.isTroupe && (down.length > 1 || down[0] === members[0]))
-    run.doubts.push(
-      'the control plane keeps working only if most voting control-plane nodes remain, which `troupe machines` shows',
-    );
+    run.doubts.push(doubt('control-plane', '', VOTERS_UNKNOWN));
   return true;
 }
 
 async function apply(run: Run, objects: readonly KubeObject[]): Promise<void> {
   for (const object of objects) {
     const [{ type }, key] = [kindOfObject(object)!, keyOfObject(object)];
+    if (type === 'services') run.services.recordService(object as Service, false);
+    if (!isStoredType(type)) continue;
     const { labels, annotations } = object.metadata;
     const change = ({ metadata }: KubeObject) => ({ ...object, metadata: { ...metadata, labels, annotations } });
     const uid = run.state.of(type).get(key)?.metadata.uid;
@@ -113,13 +118,15 @@ async function remove(run: Run, objects: readonly KubeObject[]): Promise<void> {
   const accepted: KubeObject[] = [];
   for (const object of objects) {
     const [{ type }, key] = [kindOfObject(object)!, keyOfObject(object)];
+    if (type === 'services') run.services.recordService(object as Service, true);
+    if (!isStoredType(type)) continue;
     const refusal = await refusalOf(run.client.delete(type, key, { propagationPolicy: 'Background' }));
     if (refusal) run.problems.push(`the deletion of ${object.kind} ${key} is refused: ${refusal}`);
     else accepted.push(object);
     if (type !== 'nodes') continue;
     run.stopNodes([key]);
     if (QUORUM_LABELS.some((label) => object.metadata.labels?.[label] !== undefined))
-      run.doubts.push(`the removal of ${key} from the control plane is not simulated`);
+      run.doubts.push(doubt('control-plane', '', `the removal of ${key} from the control plane is not simulated`));
   }
   await run.settle();
   for (const object of accepted) {

@@ -8,11 +8,14 @@ import type { KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { SimProcess } from '../../world/sim-process.js';
 import { World } from '../../world/world.js';
-import { objectsOf } from '../model/cluster-copy.js';
+import { conditionOf } from '../../../schemas/meta/conditions.js';
+import { objectsOf, type Step } from '../model/cluster-copy.js';
 import { ClusterState } from '../model/cluster-state.js';
+import { type Doubt, doubt } from '../model/doubts.js';
 import { readinessOf, type Workload } from '../model/workloads.js';
 import { arrivalOrder } from './arrival-order.js';
 import { Kubelets } from './kubelets.js';
+import { ServicePorts } from './service-ports.js';
 import { startControllers } from './start-controllers.js';
 import { FAST_REPLACEMENT } from '../../../schemas/kinds/core/node-failure.js';
 
@@ -27,12 +30,20 @@ const TOLERATION_SECONDS_MAX = 6_000;
 /** A terminating pod whose deadline is further ahead or behind may hold its resources for long. */
 const NEAR_DEADLINE_MS = 60_000;
 
+/** The number of a workload's serving pods, at a time in seconds since the step. */
+export interface Sample {
+  readonly workload: Workload;
+  readonly seconds: number;
+  readonly ready: number;
+}
+
 export class Run {
   readonly world: World;
   readonly state: ClusterState;
   readonly controlPlane: SimProcess;
-  /** Only of the workloads that changed. Times are in seconds since the step. */
-  readonly timelines = new Map<Workload, [seconds: number, ready: number][]>();
+  /** In order, and only of the workloads that changed. */
+  readonly samples: Sample[] = [];
+  readonly services: ServicePorts;
   /** Why a controller last failed to create a pod. */
   readonly createErrors = new Map<Workload | undefined, string>();
   /** Why a drain cannot remove a pod. */
@@ -40,24 +51,29 @@ export class Run {
   readonly preempted = new Set<Workload | undefined>();
   /** The highest priority of a pod that was waiting for a node. */
   pendingPriority = Number.NEGATIVE_INFINITY;
+  /** The highest priority of a pod for which the scheduler found no room. */
+  unschedulablePriority = Number.NEGATIVE_INFINITY;
   readonly problems: string[] = [];
   /** These apply to the step, and to every workload that changed. */
-  readonly doubts: string[] = [];
+  readonly doubts: Doubt[] = [];
   client!: ResourceClient;
   kubelets: Kubelets | undefined;
   #isLoaded = false;
   #stepMs = Number.POSITIVE_INFINITY;
   #changedMs = 0;
+  readonly #sampled = new Map<Workload, number>();
   #quietMs = QUIET_MS;
 
   constructor(
     readonly initial: ClusterState,
     seed: number,
+    readonly step?: Step,
   ) {
     this.world = new World(seed);
     this.world.advanceWallClock(parseTime(initial.copy.takenAt) - this.world.nowMs);
     this.controlPlane = this.world.life('control-plane');
     this.state = new ClusterState(initial.copy);
+    this.services = new ServicePorts(this.state, step && 'objects' in step ? step.objects : [], () => this.#seconds);
     for (const pod of objectsOf<Pod>(initial.copy, 'pods')) this.#notePriority(pod);
   }
 
@@ -80,7 +96,8 @@ export class Run {
   async settle(retry?: () => Promise<void>): Promise<void> {
     const { world } = this;
     for (this.#changedMs = world.elapsedMs; world.elapsedMs - this.#changedMs < this.#quietMs; ) {
-      if (world.elapsedMs > RUN_MS_MAX) return void this.doubts.push('pods still change after four hours');
+      if (world.elapsedMs > RUN_MS_MAX)
+        return void this.doubts.push(doubt('unstable', '', 'pods still change after four hours'));
       if (world.elapsedMs - this.#changedMs < 2 * TICK_MS) await retry?.();
       await sleep(world.nature.clock, TICK_MS);
     }
@@ -116,7 +133,8 @@ export class Run {
     const fastReplacement = isTroupe && annotations?.[FAST_REPLACEMENT.annotation] ? 'on' : undefined;
     const { client, heartbeats } = await startControllers({ life, store, isTroupe, fastReplacement, plugins, events });
     this.client = client;
-    this.kubelets = new Kubelets(this.initial, state, life.clock, client);
+    const keys = this.step && 'keys' in this.step ? this.step.keys : {};
+    this.kubelets = new Kubelets(this.initial, state, life.clock, client, keys);
     const notReady = nodes.filter((node) => readinessOf(node) === 'False').map(({ metadata }) => metadata.name);
     const beat = () => {
       for (const name of [...state.liveNodes, ...notReady]) heartbeats.record(name);
@@ -135,6 +153,7 @@ export class Run {
     if (type === 'poddisruptionbudgets.policy') this.#changedMs = this.world.elapsedMs;
     if (type === 'pods') this.#notePriority(object as Pod);
     if (!workload) return;
+    if (type === 'pods') this.services.recordPod(object as Pod, isDeleted);
     if (type === 'pods' && !isDeleted) this.kubelets?.observe(object as Pod);
     if (type === 'pods' && isDeleted && this.#wasAboutToGo(key, object as Pod)) return;
     if (former && former !== workload) this.#sample(former);
@@ -148,17 +167,23 @@ export class Run {
     return Math.abs(parseTime(copied.deletionTimestamp) - parseTime(this.initial.copy.takenAt)) <= NEAR_DEADLINE_MS;
   }
 
-  #notePriority({ spec }: Pod): void {
-    if (!spec.nodeName) this.pendingPriority = Math.max(this.pendingPriority, spec.priority ?? 0);
+  #notePriority({ spec, status }: Pod): void {
+    if (spec.nodeName) return;
+    this.pendingPriority = Math.max(this.pendingPriority, spec.priority ?? 0);
+    if (conditionOf(status?.conditions, 'PodScheduled') || status?.nominatedNodeName)
+      this.unschedulablePriority = Math.max(this.unschedulablePriority, spec.priority ?? 0);
+  }
+
+  get #seconds(): number {
+    return Math.max(0, Math.round((this.world.elapsedMs - this.#stepMs) / 1_000));
   }
 
   #sample(workload: Workload): void {
     this.#changedMs = this.world.elapsedMs;
     this.#quietMs = Math.max(this.#quietMs, QUIET_MS + 1_000 * (workload.object?.['spec']?.minReadySeconds ?? 0));
-    const [timeline, ready] = [this.timelines.get(workload) ?? [], workload.serving.size];
-    const seconds = Math.max(0, Math.round((this.#changedMs - this.#stepMs) / 1_000));
-    if (timeline.at(-1)?.[1] !== ready) timeline.push([seconds, ready]);
-    this.timelines.set(workload, timeline);
+    const ready = workload.serving.size;
+    if (this.#sampled.get(workload) !== ready) this.samples.push({ workload, seconds: this.#seconds, ready });
+    this.#sampled.set(workload, ready);
   }
 }
 

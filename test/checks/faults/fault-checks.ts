@@ -151,6 +151,27 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 2, args: ['4'] },
   },
   {
+    name: 'rehearsal-charts',
+    about:
+      'Ten or more public charts run on simulated nodes: each unchanged apply is safe, and four in five upgrades get a verdict. DIR has `NAMESPACE/old.yaml` and `NAMESPACE/new.yaml` for each, from `helm template --no-hooks --include-crds`',
+    run: ['test/checks/faults/rehearsal/charts.ts'],
+    programs: ['kubectl'],
+    input: 'build/rehearsal-charts',
+    covers: ['simulator/rehearsal', 'cli/commands/chaos/rehearse'],
+    minutes: 5,
+  },
+  {
+    name: 'rehearsal-mistakes',
+    about:
+      'Ordinary mistakes in manifests are rehearsed, then applied to real containers under load: two in three are found, a safe verdict names the changed field, and correct changes are safe. Arguments select the mistakes',
+    run: ['test/checks/faults/rehearsal/mistakes/main.ts'],
+    programs: ['kubectl', 'haproxy'],
+    needs: ['root', 'dockerd'],
+    covers: ['simulator/rehearsal', 'cli/commands/chaos/rehearse'],
+    minutes: 9,
+    short: { minutes: 2, args: ['liveness-port', 'service-selector', 'image-tag', 'moved-port'] },
+  },
+  {
     name: 'distributed',
     about:
       '`troupe up --hosts` with real containers: both tutorials from the npm package (`tutorial-root`, `tutorial-user`), its `lifecycle` on an imitation of Docker Desktop, and ten minutes of `actor-kills` during rollouts',

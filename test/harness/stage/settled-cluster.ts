@@ -1,7 +1,8 @@
 /** Builds the copy of a cluster whose pods run on given nodes, without starting a control plane. */
 import { revisionData } from '../../../actors/controllers/workloads/revision-data.js';
+import { COPIED_FIELDS } from '../../../cli/commands/chaos/rehearse/copied-fields.js';
 import { Sanitizer } from '../../../cli/commands/chaos/rehearse/sanitizer.js';
-import type { Source } from '../../../cli/commands/chaos/rehearse/steps.js';
+import type { Source } from '../../../cli/commands/chaos/rehearse/source.js';
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import { kindOfObject } from '../../../schemas/kind-registry.js';
 import { controllerRef, keyOfObject, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
@@ -74,11 +75,13 @@ export class SettledCluster {
 
   get source(): Source {
     const [sanitizer, originals] = [new Sanitizer(), new Map<string, KubeObject>()];
-    const objects: Record<string, KubeObject[]> = {};
+    const objects: Record<string, KubeObject[]> = Object.fromEntries(
+      Object.keys(COPIED_FIELDS).map((type) => [type, []]),
+    );
     for (const object of this.objects) {
       const definition = kindOfObject(object)!;
       originals.set(`${definition.type} ${keyOfObject(object)}`, object);
-      (objects[definition.type] ??= []).push(sanitizer.sanitize(definition, object));
+      objects[definition.type]?.push(sanitizer.sanitize(definition, object));
     }
     const copy = { takenAt: '2031-05-02T00:00:00Z', isTroupe: false, unreadable: [], objects };
     return { copy, namespace: 'shop', sanitizer, originals };

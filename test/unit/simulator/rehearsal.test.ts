@@ -1,10 +1,12 @@
 import test from 'ava';
 import { parsePlan } from '../../../cli/commands/chaos/plan.js';
 import { formatExperiment } from '../../../cli/commands/chaos/rehearse/experiment.js';
-import { htmlReport } from '../../../cli/commands/chaos/rehearse/html-report.js';
+import { htmlReport } from '../../../cli/commands/chaos/rehearse/report/html-report.js';
 import { Sanitizer } from '../../../cli/commands/chaos/rehearse/sanitizer.js';
-import { applyStep, deleteStep, nodeStep, type Source } from '../../../cli/commands/chaos/rehearse/steps.js';
-import { reportLines } from '../../../cli/commands/chaos/rehearse/text-report.js';
+import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step.js';
+import type { Source } from '../../../cli/commands/chaos/rehearse/source.js';
+import { deleteStep, nodeStep } from '../../../cli/commands/chaos/rehearse/steps.js';
+import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
 import { FAST_REPLACEMENT } from '../../../schemas/kinds/core/node-failure.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';

@@ -66,7 +66,9 @@ const workload: Shape = {
     conditions,
   },
 };
-const match = keep('rules resourceRules namespaceSelector objectSelector');
+const match = keep('rules resourceRules namespaceSelector objectSelector failurePolicy');
+const backend = keep('service');
+const peers = keep('podSelector namespaceSelector');
 
 /** By type, besides METADATA. */
 export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shape>>>> = {
@@ -104,6 +106,9 @@ export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shap
   limitranges: { spec: true },
   serviceaccounts: {},
   configmaps: {},
+  services: { spec: { ...keep('type selector'), ports: keep('name port targetPort protocol nodePort') } },
+  'ingresses.networking.k8s.io': { spec: { defaultBackend: backend, rules: { http: { paths: { backend } } } } },
+  'networkpolicies.networking.k8s.io': { spec: { podSelector: true, ingress: { from: peers }, egress: { to: peers } } },
   'mutatingwebhookconfigurations.admissionregistration.k8s.io': { webhooks: match },
   'validatingwebhookconfigurations.admissionregistration.k8s.io': { webhooks: match },
   'mutatingadmissionpolicies.admissionregistration.k8s.io': { spec: { matchConstraints: match } },

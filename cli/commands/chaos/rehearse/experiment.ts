@@ -2,7 +2,7 @@
 import { yamlText } from '../../../../schemas/openapi/yaml-text.js';
 import { shellWord } from '../../../../schemas/text/shell-word.js';
 import { isOutage, type Outcome, type Report } from '../../../../simulator/rehearsal/model/report.js';
-import { findingsOf } from './text-report.js';
+import { findingsOf } from './report/findings.js';
 
 /** The kinds that the check `ready` accepts. */
 const KINDS = ['deployment', 'statefulset', 'daemonset', 'replicaset'];

@@ -6,17 +6,21 @@ import { keyOfObject } from '../../../../schemas/meta/object.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
 import type { ClusterCopy, Question } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import { covers } from '../../../../simulator/rehearsal/model/doubts.js';
 import type { Report } from '../../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
 import { readManifests } from '../../k/manifests.js';
+import { applyStep } from './apply/apply-step.js';
+import { readOriginals } from './apply/read-originals.js';
 import { formatCopy, readCopy } from './copy-file.js';
 import { formatExperiment } from './experiment.js';
-import { htmlReport } from './html-report.js';
 import { checkOutputs, resolve, write } from './output-files.js';
+import { htmlReport } from './report/html-report.js';
+import { reportLines } from './report/text-report.js';
 import { Sanitizer } from './sanitizer.js';
-import { applyStep, deleteStep, nodeStep, type Source } from './steps.js';
-import { readOriginals, takeCopy } from './take-copy.js';
-import { reportLines } from './text-report.js';
+import type { Source } from './source.js';
+import { deleteStep, nodeStep } from './steps.js';
+import { takeCopy } from './take-copy.js';
 
 export interface RehearseOptions extends ConnectOptions {
   readonly from?: string;
@@ -29,6 +33,8 @@ export interface RehearseOptions extends ConnectOptions {
   readonly selector?: string;
   readonly filename?: readonly string[];
   readonly failures?: '1' | '2';
+  readonly accept?: readonly string[];
+  readonly strict?: boolean;
 }
 
 export type Action = Question['action'] | 'save';
@@ -80,7 +86,10 @@ async function answer(action: Question['action'], words: readonly string[], opti
     if (action === 'apply') return applyStep(source, manifests, `Applying ${filename.join(', ')}`);
     return action === 'delete' ? deleteStep(source, words) : nodeStep(source.copy, action, words, options.selector);
   };
-  const report = await simulate(source.copy, questionOf(), options.seed);
+  const report = await simulate(source.copy, questionOf(), options);
+  for (const name of options.accept ?? [])
+    if (!report.namedDoubts.some((doubt) => covers(name, doubt.name)))
+      stderr.line(`Warning: --accept ${name} matches no doubt of this rehearsal.`);
   if (options.from !== undefined) stderr.line(`This is the cluster as it was at ${report.takenAt}.`);
   if (options.output === 'json') stdout.json(report);
   else stdout.lines(reportLines(report));
@@ -105,15 +114,16 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
   const read = async () => ({
     ...base,
     copy: await takeCopy(client, new SystemClock(), base.sanitizer),
-    originals: await readOriginals(client, manifests, base.namespace),
+    ...(await readOriginals(client, manifests, base.namespace)),
   });
   return new Progress().step('Copying the cluster', read).finally(() => client.close());
 }
 
-async function simulate(copy: ClusterCopy, question: Question, seed = 1): Promise<Report> {
+async function simulate(copy: ClusterCopy, question: Question, options: RehearseOptions = {}): Promise<Report> {
+  const { seed = 1, accept: accepted = [], strict: isStrict = false } = options;
   const thread = new RehearsalThread(new URL('./rehearsal-worker.js', import.meta.url));
   try {
-    return await thread.rehearse({ copy, question, seed }, (text) => stderr.line(`${text} …`));
+    return await thread.rehearse({ copy, question, seed, accepted, isStrict }, (text) => stderr.line(`${text} …`));
   } finally {
     await thread.close();
   }

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../../server/process/command-line.js';
 import { withCluster } from '../../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../../flags/shared-flags.js';
+import { parseAccepted } from './accepted-doubts.js';
 import type { Action, RehearseOptions } from './main.js';
 
 const EXIT_CODES = '\nExits with code 0 if no harm was found, 1 for harm, and 2 if the result is unknown.\n';
@@ -19,7 +20,7 @@ export function addRehearse(chaos: Command, parseSeed: (text: string) => number)
     'weakest --html report.html',
     'drain m2',
     'lose -l topology.kubernetes.io/zone=a',
-    'apply -f app.yaml',
+    'apply -f app.yaml --accept secret',
   ];
   const shown = lines.map((line) => `rehearse ${line}`);
   const rehearse = chaos
@@ -37,6 +38,11 @@ export function addRehearse(chaos: Command, parseSeed: (text: string) => number)
   const addQuestion = (action: Action, description: string): Command =>
     add(action, description)
       .addOption(new Option('--from <file>', 'Use a saved copy').conflicts(['kubeconfig', 'context', 'data']))
+      .option(
+        '--accept <name>',
+        'Accept a doubt that you have checked, e.g. secret or webhook/NAME (repeatable)',
+        parseAccepted,
+      )
       .option('--seed <number>', 'First of the three random seeds (default: 1)', parseSeed)
       .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
       .option('--html <file>', 'Also write the report as one HTML file')
@@ -54,6 +60,7 @@ export function addRehearse(chaos: Command, parseSeed: (text: string) => number)
       .option('-l, --selector <labels>', 'Select nodes by label, e.g. topology.kubernetes.io/zone=a', once);
   addQuestion('apply', 'Rehearse `kubectl apply`')
     .requiredOption('-f, --filename <file...>', 'Manifest files or directories, or - for standard input')
+    .option('--strict', 'Make the result unknown if a change, such as a new image, could not be tried')
     .option(...NAMESPACE);
   addQuestion('delete', 'Rehearse `kubectl delete`')
     .argument('<objects...>', 'TYPE NAME or TYPE/NAME')

@@ -9,7 +9,7 @@ import { cloneJson } from '../../../../schemas/meta/clone.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject, PersistentVolume, Pod, PodSpec, PodTemplateSpec } from '../../../../schemas/meta/object.js';
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
-import { isAdmissionType, REQUIRES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import { isStoredType, REQUIRES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { COPIED_FIELDS, METADATA, type Shape, TEMPLATE } from './copied-fields.js';
 
 /**
@@ -32,7 +32,7 @@ export class Sanitizer {
     const { type, kind } = definition;
     const [shape, apiVersion] = [{ metadata: METADATA, ...COPIED_FIELDS[type] }, apiVersionOf(definition)];
     const kept = { apiVersion, kind, ...(pick(object, shape, (it) => this.#template(it)) as object) } as KubeObject;
-    if (isAdmissionType(type)) return kept;
+    if (!isStoredType(type)) return kept;
     if (type === 'pods') annotate(kept, requirementsOf((object as Pod).spec));
     if (type === 'persistentvolumes') replaceSource(kept as PersistentVolume, object as PersistentVolume);
     definition.applyDefaults(kept);
@@ -69,7 +69,7 @@ function pick(value: unknown, shape: Shape, onTemplate?: (template: PodTemplateS
   return kept;
 }
 
-function annotate(object: Pick<PodTemplateSpec, 'metadata'>, added: Record<string, string> | undefined): void {
+export function annotate(object: Pick<PodTemplateSpec, 'metadata'>, added: Record<string, string> | undefined): void {
   if (added) object.metadata = { ...object.metadata, annotations: { ...object.metadata?.annotations, ...added } };
 }
 

@@ -1,19 +1,24 @@
 /** Copies a cluster with list requests only. It never requests Secrets. */
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { pathOf } from '../../../../client/resource-types.js';
-import type { ApiObject } from '../../../../client/session.js';
 import type { Clock } from '../../../../runtime/process/clock.js';
-import { kindByType, kindOfObject } from '../../../../schemas/kind-registry.js';
+import { kindByType } from '../../../../schemas/kind-registry.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import { keyOfObject, type KubeObject } from '../../../../schemas/meta/object.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import { exampleDisplayPath } from '../../../../server/process/installation.js';
-import { type ClusterCopy, isAdmissionType } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import {
+  type ClusterCopy,
+  isAdmissionType,
+  ROUTING_TYPES,
+} from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { COPIED_FIELDS } from './copied-fields.js';
 import { Sanitizer } from './sanitizer.js';
 
 /** What fits in the memory of the simulation's thread. */
 const COUNTS_MAX = { nodes: 2_000, pods: 15_000, objects: 60_000 };
+/** Of each type. No controller holds these, so they cost little. */
+const ROUTING_OBJECTS_MAX = 50_000;
 const REQUIRED_TYPES = ['nodes', 'namespaces', 'pods'];
 const WHOLE_CLUSTER = 'Ask an administrator for a saved copy (--from), or for access to all nodes and namespaces';
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
@@ -24,7 +29,10 @@ interface Page {
 }
 
 export function checkSize(objects: ClusterCopy['objects']): void {
-  const total = Object.values(objects).reduce((sum, { length }) => sum + length, 0);
+  const counted = Object.entries(objects).filter(([type]) => !ROUTING_TYPES.includes(type));
+  const total = counted.reduce((sum, [, { length }]) => sum + length, 0);
+  const routing = ROUTING_TYPES.find((type) => (objects[type]?.length ?? 0) > ROUTING_OBJECTS_MAX);
+  if (routing) throw new Error(`the cluster has more than ${ROUTING_OBJECTS_MAX} ${routing}, which is the limit`);
   for (const [name, max] of Object.entries(COUNTS_MAX))
     if ((name === 'objects' ? total : (objects[name]?.length ?? 0)) > max)
       throw new Error(`the cluster has more than ${max.toLocaleString('en-US')} ${name}, which is the limit`);
@@ -52,31 +60,12 @@ export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = 
         : '';
       if (!isForbidden || REQUIRED_TYPES.includes(type))
         throw new Error(`failed to list ${type}: ${error.message}${fix}`);
-      unreadable.push(type);
+      // Only some changes depend on these, and each such change says so.
+      if (ROUTING_TYPES.includes(type)) delete objects[type];
+      else unreadable.push(type);
     }
   }
   return { takenAt: formatTime(nowMs), isTroupe: gitVersion.includes('+troupe'), unreadable, objects };
-}
-
-/** Reads the whole objects that manifests name, by `type key`. Secrets and unreadable objects are left out. */
-export async function readOriginals(
-  client: ClusterClient,
-  manifests: readonly ApiObject[],
-  namespace: string,
-): Promise<Map<string, KubeObject>> {
-  const originals = new Map<string, KubeObject>();
-  for (const manifest of manifests) {
-    const [{ metadata }, definition] = [manifest, kindOfObject(manifest)];
-    if (!definition || definition.type === 'secrets') continue;
-    const where = pathOf(definition, metadata.namespace || namespace);
-    try {
-      for await (const object of listObjects(client, where, 'application/json', `metadata.name=${metadata.name}`))
-        originals.set(`${definition.type} ${keyOfObject(object)}`, object);
-    } catch (error) {
-      if (!(error instanceof ServerError && [400, 403, 404, 405].includes(error.status.code ?? 0))) throw error;
-    }
-  }
-  return originals;
 }
 
 /** Older clusters serve admission policies in an earlier version, or not at all. */
@@ -94,7 +83,7 @@ async function* listServed(
     }
 }
 
-async function* listObjects(
+export async function* listObjects(
   client: ClusterClient,
   where: string,
   accept: string,

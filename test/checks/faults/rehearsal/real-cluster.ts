@@ -12,6 +12,7 @@ import { deadlineFor, waitFor } from '../../../harness/deadlines.js';
 import type { Case, CaseStep } from './generate-case.js';
 
 const PODS = '/api/v1/namespaces/shop/pods';
+const BUDGETS = '/apis/policy/v1/namespaces/shop/poddisruptionbudgets';
 /** Well above a pod's start, its toleration and the scheduler's back-off. */
 const QUIET_MS = 4_000;
 
@@ -24,8 +25,8 @@ export class RealCluster {
   readonly #pods = new Map<string, Pod>();
   readonly #live = new Set<string>();
   readonly #handled = new Set<string>();
-  /** The apps that had no serving pod at some time since the step. */
-  readonly #wereDown = new Set<string>();
+  /** The lowest number of serving pods since the step, by app. */
+  readonly #lowest = new Map<string, number>();
   #changedMs = 0;
 
   constructor(readonly client: ClusterClient) {}
@@ -42,7 +43,8 @@ export class RealCluster {
       this.#changedMs = performance.now();
       if (type === 'DELETED') this.#pods.delete(pod.metadata.uid);
       else this.#pods.set(pod.metadata.uid, pod);
-      if (this.serving(appOf(pod)).length === 0) this.#wereDown.add(appOf(pod));
+      const app = appOf(pod);
+      this.#lowest.set(app, Math.min(this.serving(app).length, this.#lowest.get(app) ?? Number.POSITIVE_INFINITY));
       void this.#act(pod);
     }
     throw new Error('the watch of pods ended');
@@ -92,11 +94,12 @@ export class RealCluster {
   async perform({ objects, step }: Case): Promise<string[]> {
     const apps = objects.filter(({ apiVersion }) => apiVersion === 'apps/v1');
     const before = await Promise.all(apps.map((app) => this.#measure(app)));
-    this.#wereDown.clear();
+    this.#lowest.clear();
     const blocking = (await this.#performStep(step)).map(appOf);
     const after = await Promise.all(apps.map((app) => this.#measure(app)));
     return apps.flatMap(({ metadata: { name } }, i) => {
-      const isDown = before[i]!.ready > 0 && this.#wereDown.has(name);
+      const needed = Math.max(1, Math.min(before[i]!.needed, after[i]!.needed));
+      const isDown = (this.#lowest.get(name) ?? needed) < Math.min(needed, before[i]!.ready);
       const isShort = after[i]!.missing > before[i]!.missing || after[i]!.isStuck;
       const harm = [isDown && 'down', isShort && 'short', blocking.includes(name) && 'blocks'];
       return harm.flatMap((word) => (word ? `${name} ${word}` : []));
@@ -108,7 +111,8 @@ export class RealCluster {
     const [ready, wanted] = [this.serving(metadata.name).length, spec.replicas ?? this.#live.size];
     const isStuck =
       metadata.generation! > 1 && [ready, status.updatedReplicas, status.replicas].some((n) => n !== wanted);
-    return { ready, missing: wanted - ready, isStuck };
+    const budget = await this.client.get<KubeObject>(`${BUDGETS}/${metadata.name}`).catch(ignoreCodes(404));
+    return { ready, missing: wanted - ready, isStuck, needed: budget?.['status'].desiredHealthy ?? 0 };
   }
 
   /** Returns the pods that block a drain. */

@@ -1,0 +1,107 @@
+/** Merges a manifest with the live object as `kubectl apply` does, and validates the result as the API does. Pure. */
+import type { ApiObject } from '../../../../../client/session.js';
+import { difference, EMPTY, type FieldSet, setOfPath, union } from '../../../../../schemas/apply/field-set.js';
+import { valuesOf } from '../../../../../schemas/apply/kind-fields.js';
+import { lastApplied } from '../../../../../schemas/apply/last-applied.js';
+import { readClientManagedFields } from '../../../../../schemas/apply/managed-fields.js';
+import { merged } from '../../../../../schemas/apply/merge.js';
+import { ownFieldsOf } from '../../../../../schemas/apply/own-fields.js';
+import { withoutFields } from '../../../../../schemas/apply/remove-fields.js';
+import { decodeObject } from '../../../../../schemas/encoding/decode-object.js';
+import { json } from '../../../../../schemas/encoding/media-types.js';
+import { BadRequestError, InvalidError } from '../../../../../schemas/errors.js';
+import type { KindDefinition } from '../../../../../schemas/kinds/kind.js';
+import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { isJsonObject } from '../../../../../schemas/patch/json-value.js';
+import { isStoredType } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
+import { fieldsToPrune } from '../../../k/pruned-fields.js';
+import { COPIED_FIELDS } from '../copied-fields.js';
+import { type ChangedField, findChangedFields, isWithin } from './changed-fields.js';
+
+/** The API server sets these, whatever a manifest says. */
+const SERVER_FIELDS = [
+  'apiVersion',
+  'kind',
+  'status',
+  'metadata.annotations.kubectl.kubernetes.io/last-applied-configuration',
+  ...['creationTimestamp', 'generation', 'managedFields', 'resourceVersion', 'uid'].map((name) => `metadata.${name}`),
+];
+/** Helm owns these maps because of the entries that it adds, but others have entries in them too. */
+const SHARED_MAPS = ['f:labels', 'f:annotations'].map((name) => setOfPath('f:metadata', name)).reduce(union);
+
+const decode = (definition: KindDefinition, value: object, mode: 'Strict' | 'Ignore') =>
+  decodeObject(Buffer.from(JSON.stringify(value)), json, definition, mode).object as KubeObject;
+
+/** Returns a live object in the form of `mergeManifest`'s result. The items of a list have no kind. */
+export function normalize(definition: KindDefinition, live: KubeObject, { apiVersion, kind }: ApiObject): KubeObject {
+  const object = decode(definition, { ...live, apiVersion, kind }, 'Ignore');
+  definition.applyDefaults(object);
+  return object;
+}
+
+export const findUserChanges = (before: object, after: object): ChangedField[] =>
+  findChangedFields(before, after).filter((field) => !isWithin(field, SERVER_FIELDS));
+
+/** An upgrade with Helm removes the fields that Helm has set and the new chart lacks. */
+function droppedByHelm(definition: KindDefinition, live: KubeObject, manifest: ApiObject): FieldSet {
+  const { managedFields } = live.metadata;
+  if (lastApplied(live) || !Array.isArray(managedFields)) return EMPTY;
+  const entries = readClientManagedFields(managedFields) ?? [];
+  const owned = entries
+    .filter(({ manager, subresource }) => manager === 'helm' && !subresource)
+    .map(({ fields }) => fields);
+  return difference(owned.reduce(union, EMPTY), union(ownFieldsOf(manifest, valuesOf(definition)), SHARED_MAPS));
+}
+
+/** Throws a StatusError for an unknown field, a wrong type or an outdated manifest. */
+export function mergeManifest(
+  definition: KindDefinition,
+  manifest: ApiObject,
+  live: KubeObject | undefined,
+): KubeObject {
+  let object = decode(definition, manifest, 'Strict');
+  if (live) {
+    for (const field of ['uid', 'resourceVersion'] as const)
+      if (object.metadata[field] && live.metadata[field] && object.metadata[field] !== live.metadata[field])
+        throw new BadRequestError(`its metadata.${field} is out of date; remove it from the manifest`);
+    const [{ dropped, excluded }, values] = [fieldsToPrune(live, manifest, definition), valuesOf(definition)];
+    const removed = union(union(dropped, excluded), droppedByHelm(definition, live, manifest));
+    object = decode(definition, merged<ApiObject>(withoutFields(live, removed, values), manifest, values), 'Ignore');
+  }
+  definition.applyDefaults(object);
+  return object;
+}
+
+/** A run validates the fields that a copy keeps. Outside the group `apps`, admission completes the others. */
+function validateStored(definition: KindDefinition, object: KubeObject, old: KubeObject | undefined) {
+  const ofUpdate = old && definition.type === 'configmaps' ? (definition.validateUpdate?.(object, old) ?? []) : [];
+  return [...ofUpdate, ...definition.validate(object)].filter(
+    ({ field }) =>
+      definition.group === 'apps' ||
+      /containers|volumes|annotations|data|immutable/i.test(field.replace('metadata', '')),
+  );
+}
+
+/** Throws an InvalidError. `old` is the whole live object, if it was read. */
+export function validateMerged(definition: KindDefinition, object: KubeObject, old: KubeObject | undefined): void {
+  const errors =
+    definition.type in COPIED_FIELDS && isStoredType(definition.type)
+      ? validateStored(definition, object, old)
+      : [...((old && definition.validateUpdate?.(object, old)) ?? []), ...definition.validate(object)];
+  if (errors.length > 0) throw new InvalidError({ ...definition, name: object.metadata.name }, errors);
+}
+
+/** Returns the parts of `live` that `wanted` has too, without the defaults that the server has added. */
+function project(live: unknown, wanted: unknown): unknown {
+  if (Array.isArray(live) && Array.isArray(wanted) && live.length === wanted.length)
+    return live.map((item, i) => project(item, wanted[i]));
+  if (!isJsonObject(live) || !isJsonObject(wanted)) return live;
+  const shared = Object.keys(wanted).filter((name) => wanted[name] === null || Object.hasOwn(live, name));
+  return Object.fromEntries(shared.map((name) => [name, project(live[name] ?? null, wanted[name])]));
+}
+
+/** A custom resource has no schema here, so the manifest is compared with the live object and the last manifest. */
+export function findCustomChanges(manifest: ApiObject, live: KubeObject): ChangedField[] {
+  const removed = findUserChanges(lastApplied(live) ?? manifest, manifest).filter(({ value }) => value === undefined);
+  return [...findUserChanges(project(live, manifest) as object, manifest), ...removed];
+}

@@ -1,0 +1,95 @@
+/** Finds the consequences of a question that no run shows, by comparing its objects with the copy. Pure. */
+import { kindOfObject } from '../../../schemas/kind-registry.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
+import { BUDGETS } from '../model/budgets.js';
+import {
+  idOf,
+  NO_REMARKS,
+  type ObjectStep,
+  type Question,
+  type Remarks,
+  type Untried,
+  type Write,
+} from '../model/cluster-copy.js';
+import type { ClusterState } from '../model/cluster-state.js';
+import { type Doubt, doubt, present } from '../model/doubts.js';
+import { templateOf } from '../model/templates.js';
+import { WORKLOAD_TYPES } from '../model/workloads.js';
+import { type Hook, isOptional, matchesHook } from './admission-hooks.js';
+import { findFederation, matchHooks } from './gaps.js';
+import { findBrokenBackends, findUsedNodePorts } from './routing-problems.js';
+import { findJoinedServices, findLabelDoubts } from './selected-labels.js';
+
+/** The deletion of another type can harm pods later, or from within. */
+const PREDICTED_DELETIONS = [...WORKLOAD_TYPES, BUDGETS, 'pods', 'nodes', 'resourcequotas', 'services'];
+
+/** Includes the remarks that the step came with. Its own problems are left to each run. */
+export function findRemarks(question: Question, initial: ClusterState, hooks: readonly Hook[]): Remarks {
+  const remarks = 'objects' in question ? examineStep(question, initial, hooks) : NO_REMARKS;
+  const unreadable = initial.copy.unreadable.map((type) =>
+    doubt('unreadable', type, `this type could not be listed: ${type}`),
+  );
+  const cordons = (question.action === 'drain' ? question.nodes : []).flatMap((name) => {
+    const { labels } = initial.of('nodes').get(name)!.metadata;
+    return matchHooks(hooks, { operation: 'UPDATE', group: '', resource: 'nodes', labels }, initial);
+  });
+  return { ...remarks, doubts: [...unreadable, ...cordons, ...remarks.doubts] };
+}
+
+function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Hook[]): Remarks {
+  const isApply = step.action === 'apply';
+  const pairs = step.objects.map((object) => ({ object, old: findOld(object, initial) }));
+  const rollouts = isApply ? pairs.filter(({ object, old }) => !deepEqual(templateOf(object), templateOf(old))) : [];
+  const writes = [...Object.entries(step.writes), ...rollouts.flatMap(({ object }) => writesOfRollout(object))];
+  // Gaps matches the required hooks with the pods that a run creates.
+  const required = hooks.filter((hook) => !isOptional(hook));
+  const doubts = present<Doubt>([
+    ...step.doubts,
+    ...writes.flatMap(([, write]) => (isPodCreation(write) ? [] : matchHooks(required, write, initial))),
+    ...writes.map(([, { namespace }]) => findFederation(namespace, initial)),
+    ...pairs.flatMap(({ object, old }) =>
+      isApply ? findLabelDoubts(object, old, initial, hooks) : findDeletionDoubts(object),
+    ),
+  ]);
+  const untried = [
+    ...step.untried,
+    ...rollouts.flatMap(({ object, old }) => findJoinedServices(object, old, initial)),
+    ...writes.flatMap(([object, write]) => findOptionalHooks(object, write, initial, hooks)),
+  ];
+  const problems = isApply ? [...findBrokenBackends(step, initial), ...findUsedNodePorts(step, initial)] : [];
+  return { problems, doubts, untried: mergeByObject(untried), warnings: step.warnings };
+}
+
+const findOld = (object: KubeObject, initial: ClusterState): KubeObject | undefined =>
+  initial.of(kindOfObject(object)!.type).get(keyOfObject(object));
+
+const isPodCreation = ({ operation, resource }: Write): boolean => operation === 'CREATE' && resource === 'pods';
+
+/** What controllers write for a new template, by the workload. */
+function writesOfRollout(object: KubeObject): [string, Write][] {
+  const { labels } = templateOf(object)?.metadata ?? {};
+  const write = { operation: 'CREATE', namespace: object.metadata.namespace, labels } as const;
+  const writes: Write[] = [{ ...write, group: '', resource: 'pods' }];
+  if (object.kind === 'Deployment') writes.push({ ...write, group: 'apps', resource: 'replicasets' });
+  return writes.map((it) => [idOf(object), it]);
+}
+
+function findOptionalHooks(object: string, write: Write, initial: ClusterState, hooks: readonly Hook[]): Untried[] {
+  return hooks
+    .filter((hook) => isOptional(hook) && matchesHook(hook, write, initial))
+    .map(({ name }) => ({ object, fields: [`the optional webhook ${name}`] }));
+}
+
+function findDeletionDoubts(object: KubeObject): Doubt[] {
+  if (PREDICTED_DELETIONS.includes(kindOfObject(object)!.type)) return [];
+  const text = `not everything that depends on ${object.kind} ${keyOfObject(object)} is simulated`;
+  return [doubt('object', idOf(object), text)];
+}
+
+function mergeByObject(untried: readonly Untried[]): Untried[] {
+  return [...Map.groupBy(untried, ({ object }) => object)].map(([object, all]) => ({
+    object,
+    fields: [...new Set(all.flatMap(({ fields }) => fields))],
+  }));
+}

@@ -1,0 +1,32 @@
+/** Recognizes workloads whose pods keep data, so that another replica or a restart could split or lose it. Pure. */
+import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
+import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
+import type { Container, Pod } from '../../../schemas/meta/object.js';
+import type { Workload } from '../model/workloads.js';
+
+/** Databases, caches and brokers, which often run without a volume. */
+const SERVERS = new Set(
+  `cassandra clickhouse cockroach consul couchdb dragonfly elasticsearch etcd influxdb kafka keydb loki mariadb memcached
+  minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch percona postgis postgres postgresql prometheus rabbitmq
+  redis timescaledb valkey vault zookeeper`.split(/\s+/),
+);
+/** The default ports of some of them. */
+const SERVER_PORTS = [1433, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 9200, 11211, 27017];
+
+function isServer({ image = '', ports = [] }: Container): boolean {
+  const name = parseImageReference(image)?.path.split('/').at(-1) ?? '';
+  const hasServerPort = ports.some(({ containerPort }) => SERVER_PORTS.includes(containerPort));
+  return hasServerPort || SERVERS.has(name.replace(/-server$/, ''));
+}
+
+function storesData(pod: Pod): boolean {
+  const { containers, volumes = [] } = pod.spec;
+  return claimsOf(pod).length > 0 || volumes.some(({ hostPath, nfs }) => hostPath || nfs) || containers.some(isServer);
+}
+
+/** The strategy Recreate says that two pods must not run at once. */
+export function keepsData({ kind, object, pods }: Workload): boolean {
+  const isSingle = object?.metadata.annotations?.['stack.troupe.dev/single-replica'] !== undefined;
+  const isRecreated = object?.['spec']?.strategy?.type === 'Recreate';
+  return kind === 'StatefulSet' || isSingle || isRecreated || [...pods.values()].some(storesData);
+}
