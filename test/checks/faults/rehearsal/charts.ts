@@ -3,11 +3,11 @@
  * their upgrade. Each directory of the argument has `old.yaml` and `new.yaml`, and its name is their namespace. An
  * optional `setup.yaml` has what the chart's hooks would create.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../../../server/process/progress.js';
 import type { Report } from '../../../../simulator/rehearsal/model/report.js';
-import { isWorkload, readManifests } from '../../../harness/addons/manifests.js';
+import { isWorkload, type Manifest, readManifests } from '../../../harness/addons/manifests.js';
 import { runRehearse } from '../../../harness/cluster/run-rehearse.js';
 import { removeTroupe, startTroupe } from '../../../harness/cluster/troupe-process.js';
 import { ZONE } from '../../../harness/fixtures/rehearsal-manifests.js';
@@ -22,15 +22,22 @@ if (names.length < CHARTS_MIN) throw new Error(`${directory} has ${names.length}
 const troupe = await startTroupe(undefined, { nodes: 4 });
 const { kubectl, kubeconfig } = troupe;
 
+/** As with Helm, an object may name another namespace, which `-n` would refuse. */
+const read = (name: string, version: string): Manifest[] =>
+  readManifests(fileOf(name, version)).map((it) => ({
+    ...it,
+    metadata: { ...it.metadata, namespace: it.metadata.namespace || name },
+  }));
+
 /** Client-side apply cannot store the largest CRDs in its annotation. */
 async function apply(name: string, version: string): Promise<void> {
-  const objects = readManifests(fileOf(name, version));
+  const objects = read(name, version);
   const { true: definitions, false: others = [] } = Object.groupBy(objects, ({ kind }) =>
     String(kind === 'CustomResourceDefinition'),
   );
   const input = definitions?.map((object) => JSON.stringify(object)).join('\n');
   if (input) await kubectl.ok('apply --server-side -f -', { input });
-  await kubectl.in(name).apply(...others);
+  await kubectl.apply(...others);
   for (const { kind, metadata, spec } of others.filter(isWorkload)) {
     const wait = ['wait', `--for=jsonpath={.status.readyReplicas}=${spec.replicas}`];
     const verb = spec.updateStrategy?.type === 'OnDelete' ? wait : ['rollout', 'status'];
@@ -52,7 +59,9 @@ async function rehearse(...args: string[]): Promise<Report> {
 
 function rehearseApply(name: string, version: string): Promise<Report> {
   const page = path.join(directory, name, `${version}.html`);
-  return rehearse('apply', '-n', name, '-f', fileOf(name, version), '--accept', 'secret', '--html', page);
+  const file = path.join(troupe.dataDirectory, 'manifests.json');
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: read(name, version) }));
+  return rehearse('apply', '-f', file, '--accept', 'secret', '--html', page);
 }
 
 function summarize({ verdict, scenarios, untried, namedDoubts }: Report): string {
