@@ -1,7 +1,7 @@
 /** Answers a question about a copy, and decides the verdict. */
-import { findRemarks } from './gaps/change-gaps.js';
+import { findOptionalHooks, findRemarks } from './gaps/change-gaps.js';
 import { Gaps } from './gaps/gaps.js';
-import type { Remarks, Search, Step } from './model/cluster-copy.js';
+import type { Remarks, Search, Step, Untried } from './model/cluster-copy.js';
 import { ClusterState } from './model/cluster-state.js';
 import { Doubts, type NamedDoubt, present } from './model/doubts.js';
 import { type Report, type Verdict, verdictOfEffect } from './model/report.js';
@@ -39,7 +39,7 @@ export class Rehearsal {
   /** The same request gives the same report. Throws if the simulation fails. */
   async answer(): Promise<Report> {
     const { copy, question, isStrict } = this.request;
-    const { untried, warnings } = this.#remarks;
+    const [untried, { warnings }] = [this.#listUntried(), this.#remarks];
     const { verdicts, ...findings } = await (question.action === 'weakest'
       ? this.#search(question)
       : this.#try(question));
@@ -83,6 +83,13 @@ export class Rehearsal {
       ({ result }): Verdict => (result === 'survives' ? 'safe' : result === 'unknown' ? result : 'harm'),
     );
     return { ...found, verdicts, doubts: this.#doubts.raise(this.#remarks.doubts) };
+  }
+
+  #listUntried(): Untried[] {
+    const hooks = findOptionalHooks(this.request.question, this.#initial, this.#gaps.hooks);
+    const open = new Set(hooks.filter((it) => this.#doubts.raise([it]).length > 0).map(({ name }) => name));
+    const ofHooks = [...open].map((object) => ({ object, fields: ['what this optional webhook does to the changes'] }));
+    return [...this.#remarks.untried, ...ofHooks];
   }
 
   /** Leaves out the doubts that only the control run or the rehearsal of a fix has raised. */

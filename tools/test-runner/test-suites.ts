@@ -33,7 +33,9 @@ const MODEL_TESTS = [
 const SLOW_EXCEPTIONS = [
   ...MODEL_TESTS,
   'test/contract/cri-runtime.test.ts',
+  'test/unit/simulator/rehearsal-changes.test.ts',
   'test/unit/simulator/rehearsal-gaps.test.ts',
+  'test/unit/simulator/rehearsal-search.test.ts',
   'test/unit/simulator/rehearsal.test.ts',
   'test/unit/slow-regexes.test.ts',
 ];

@@ -16,7 +16,7 @@ import type { ClusterState } from '../model/cluster-state.js';
 import { type Doubt, doubt, present } from '../model/doubts.js';
 import { templateOf } from '../model/templates.js';
 import { WORKLOAD_TYPES } from '../model/workloads.js';
-import { type Hook, isOptional, matchesHook } from './admission-hooks.js';
+import { type Hook, isOptional } from './admission-hooks.js';
 import { findFederation, matchHooks } from './gaps.js';
 import { findBrokenBackends, findUsedNodePorts } from './routing-problems.js';
 import { findJoinedServices, findLabelDoubts } from './selected-labels.js';
@@ -40,22 +40,20 @@ export function findRemarks(question: Question, initial: ClusterState, hooks: re
 function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Hook[]): Remarks {
   const isApply = step.action === 'apply';
   const pairs = step.objects.map((object) => ({ object, old: findOld(object, initial) }));
-  const rollouts = isApply ? pairs.filter(({ object, old }) => !deepEqual(templateOf(object), templateOf(old))) : [];
-  const writes = [...Object.entries(step.writes), ...rollouts.flatMap(({ object }) => writesOfRollout(object))];
+  const writes = listWrites(step, initial);
   // Gaps matches the required hooks with the pods that a run creates.
   const required = hooks.filter((hook) => !isOptional(hook));
   const doubts = present<Doubt>([
     ...step.doubts,
-    ...writes.flatMap(([, write]) => (isPodCreation(write) ? [] : matchHooks(required, write, initial))),
-    ...writes.map(([, { namespace }]) => findFederation(namespace, initial)),
+    ...writes.flatMap((write) => (isPodCreation(write) ? [] : matchHooks(required, write, initial))),
+    ...writes.map(({ namespace }) => findFederation(namespace, initial)),
     ...pairs.flatMap(({ object, old }) =>
       isApply ? findLabelDoubts(object, old, initial, hooks) : findDeletionDoubts(object),
     ),
   ]);
   const untried = [
     ...step.untried,
-    ...rollouts.flatMap(({ object, old }) => findJoinedServices(object, old, initial)),
-    ...writes.flatMap(([object, write]) => findOptionalHooks(object, write, initial, hooks)),
+    ...listRollouts(step, initial).flatMap((it) => findJoinedServices(it, findOld(it, initial), initial)),
   ];
   const problems = isApply ? [...findBrokenBackends(step, initial), ...findUsedNodePorts(step, initial)] : [];
   return { problems, doubts, untried: mergeByObject(untried), warnings: step.warnings };
@@ -66,19 +64,25 @@ const findOld = (object: KubeObject, initial: ClusterState): KubeObject | undefi
 
 const isPodCreation = ({ operation, resource }: Write): boolean => operation === 'CREATE' && resource === 'pods';
 
-/** What controllers write for a new template, by the workload. */
-function writesOfRollout(object: KubeObject): [string, Write][] {
-  const { labels } = templateOf(object)?.metadata ?? {};
-  const write = { operation: 'CREATE', namespace: object.metadata.namespace, labels } as const;
-  const writes: Write[] = [{ ...write, group: '', resource: 'pods' }];
-  if (object.kind === 'Deployment') writes.push({ ...write, group: 'apps', resource: 'replicasets' });
-  return writes.map((it) => [idOf(object), it]);
+const listRollouts = ({ action, objects }: ObjectStep, initial: ClusterState): KubeObject[] =>
+  objects.filter((it) => action === 'apply' && !deepEqual(templateOf(it), templateOf(findOld(it, initial))));
+
+/** Includes what controllers write for each new template. */
+function listWrites(step: ObjectStep, initial: ClusterState): Write[] {
+  const writes = Object.values(step.writes);
+  for (const object of listRollouts(step, initial)) {
+    const { labels } = templateOf(object)?.metadata ?? {};
+    const write = { operation: 'CREATE', namespace: object.metadata.namespace, labels } as const;
+    writes.push({ ...write, group: '', resource: 'pods' });
+    if (object.kind === 'Deployment') writes.push({ ...write, group: 'apps', resource: 'replicasets' });
+  }
+  return writes;
 }
 
-function findOptionalHooks(object: string, write: Write, initial: ClusterState, hooks: readonly Hook[]): Untried[] {
-  return hooks
-    .filter((hook) => isOptional(hook) && matchesHook(hook, write, initial))
-    .map(({ name }) => ({ object, fields: [`the optional webhook ${name}`] }));
+/** The optional webhooks that see a change. They count as untried, unless they are accepted. */
+export function findOptionalHooks(question: Question, initial: ClusterState, hooks: readonly Hook[]): Doubt[] {
+  const writes = 'objects' in question ? listWrites(question, initial) : [];
+  return writes.flatMap((write) => matchHooks(hooks.filter(isOptional), write, initial));
 }
 
 function findDeletionDoubts(object: KubeObject): Doubt[] {

@@ -30,7 +30,7 @@ export interface Write {
 
 /** The changes of one object whose effect only real containers would show. */
 export interface Untried {
-  /** `namespace/kind/name`, or `kind/name`. */
+  /** `namespace/kind/name`, `kind/name`, or the name by which an optional webhook is accepted. */
   readonly object: string;
   readonly fields: readonly string[];
 }

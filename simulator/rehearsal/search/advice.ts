@@ -13,9 +13,9 @@ import { keepsData } from './keeps-data.js';
 const ADDED_REPLICAS_MAX = 10;
 
 const REPLICATE =
-  "it keeps data, and a second pod would not share it: use the application's own replication, or back it up and accept the outage";
+  "it may keep data, which a second pod would not share: use the application's own replication, or back it up and accept the outage";
 const MOVE_MEMBERS =
-  'it keeps data, so take a backup, and move its members apart one at a time as its replication allows; add a node or zone if they need one';
+  'it may keep data, so take a backup, and move its members apart one at a time as its replication allows; add a node or zone if they need one';
 
 /** A change to a Deployment, which a rehearsal has yet to confirm. */
 export interface Proposal {
@@ -39,6 +39,8 @@ export function advise(state: ClusterState, search: Search, { workload, outage, 
     return 'add capacity, so that no pod of a higher priority preempts it';
   if (isPerNode(workload)) return 'it runs on too few nodes: add one of the same kind elsewhere';
   if (keepsData(workload)) return wanted === 1 ? REPLICATE : MOVE_MEMBERS;
+  if (workload.object?.['spec'].strategy?.type === 'Recreate' && wanted === 1)
+    return 'its strategy Recreate says that two pods must not run at once, so only the application can avoid this outage';
   if (workload.operator) return `its ${workload.operator} decides how many pods it has and where they run`;
   if (workload.kind !== 'Deployment')
     return 'a Deployment could replace and spread its pods; rehearse that with `apply`';

@@ -24,9 +24,7 @@ function storesData(pod: Pod): boolean {
   return claimsOf(pod).length > 0 || volumes.some(({ hostPath, nfs }) => hostPath || nfs) || containers.some(isServer);
 }
 
-/** The strategy Recreate says that two pods must not run at once. */
 export function keepsData({ kind, object, pods }: Workload): boolean {
   const isSingle = object?.metadata.annotations?.['stack.troupe.dev/single-replica'] !== undefined;
-  const isRecreated = object?.['spec']?.strategy?.type === 'Recreate';
-  return kind === 'StatefulSet' || isSingle || isRecreated || [...pods.values()].some(storesData);
+  return kind === 'StatefulSet' || isSingle || [...pods.values()].some(storesData);
 }

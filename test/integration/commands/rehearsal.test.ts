@@ -93,7 +93,13 @@ test.serial('a saved copy has none of the planted secrets', async (t) => {
 
 test.serial('a rehearsal only lists, never requests Secrets, and finds no harm in unchanged manifests', async (t) => {
   const whole = await asReader('apply', '-f', file('app.json'), '-o', 'json');
-  t.deepEqual([whole.code, JSON.parse(whole.stdout).doubts], [2, ['Secret shop/login is not simulated']]);
+  t.deepEqual(
+    [whole.code, JSON.parse(whole.stdout).doubts],
+    [2, ['Secret shop/login is not compared, because a rehearsal reads no Secret']],
+  );
+  const accepted = await asReader('apply', '-f', file('app.json'), '--strict', '--accept', 'secret,webhook/a');
+  t.is(accepted.code, 0, accepted.stdout);
+  t.regex(accepted.stderr, /--accept webhook.a matches no doubt/);
   // A new label sends the workloads through the simulation, in which their templates must count as unchanged.
   const others = items
     .filter(({ kind }) => kind !== 'Secret')
@@ -141,6 +147,7 @@ test.serial('wrong arguments exit with 2, which is not the code for harm', async
   const stderr = 'troupe: cannot rehearse: node absent does not exist\n';
   t.like(await runRehearse('drain', 'absent', ...from), { code: 2, stderr });
   t.regex((await runRehearse('lose', '-l', 'a', '-l', 'b', ...from)).stderr, /only once/);
+  t.regex((await runRehearse('weakest', '--accept', 'secrets', ...from)).stderr, /begins with one of: secret,/);
   t.like(await runRehearse('weakest', '--failures', '3', ...from), { code: 2 });
   t.regex((await runRehearse('weakest', '-n', 'absent', ...from)).stderr, /cannot rehearse: absent has no workload/);
 });
@@ -169,6 +176,38 @@ test.serial('a copy has the time of the given clock, and finds policies in an ol
       : json(method, /admissionpolicies$|^\/apis?$/.test(where) ? '/apis/absent/v1/things' : where, call);
   const { takenAt, objects } = await takeCopy(client, clock).finally(() => client.close());
   t.deepEqual([takenAt, objects[`${policies}.admissionregistration.k8s.io`]!.length], ['2999-01-01T00:00:00Z', 1]);
+});
+
+test.serial('the patch of a rehearsed fix removes the weakness from the real cluster', async (t) => {
+  const k = troupe.kubectl.in('default');
+  const single = anApp('single');
+  await k.apply({ ...single, metadata: { name: 'single' } });
+  await k.ok('rollout status deployment/single');
+  const search = async () => JSON.parse((await asReader('weakest', '-n', 'default', '-o', 'json')).stdout);
+  const [{ patch }] = (await search()).weaknesses;
+  await k.ok(['patch', 'deployment/single', '--patch', JSON.stringify(patch)]);
+  await k.ok('rollout status deployment/single');
+  t.like(await search(), { verdict: 'safe' });
+});
+
+test.serial('a custom resource is compared without its defaults, and an unserved type is refused', async (t) => {
+  const rule = { type: 'object', properties: { path: { type: 'string' }, port: { type: 'integer', default: 80 } } };
+  const schema = { openAPIV3Schema: { type: 'object', properties: { rules: { type: 'array', items: rule } } } };
+  const versions = [{ name: 'v1', served: true, storage: true, schema }];
+  const spec = { group: 'example.com', scope: 'Namespaced', names: { kind: 'Route', plural: 'routes' }, versions };
+  const route = (path: string, version = 'v1') =>
+    anObject(`example.com/${version}`, 'Route', inShop('a'), { rules: [{ path }] });
+  await troupe.kubectl.apply(
+    anObject('apiextensions.k8s.io/v1', 'CustomResourceDefinition', { name: 'routes.example.com' }, { spec }),
+  );
+  await troupe.kubectl.ok('wait --for=condition=Established crd/routes.example.com');
+  await troupe.kubectl.apply(route('/'));
+  const ask = (object: object) =>
+    runRehearse('apply', '-f', write('route.json', object), '--kubeconfig', troupe.kubeconfig);
+  t.like(await ask(route('/')), { code: 0 });
+  t.regex((await ask(route('/a'))).stdout, /is unknown.*Route shop.a is not simulated .changed: rules/s);
+  t.regex((await ask(route('/', 'v2'))).stdout, /do harm.*has no Route in example.com.v2/s);
+  t.regex((await asReader('apply', '-f', write('route.json', route('/')))).stdout, /is unknown.*was not read/s);
 });
 
 test.serial('a type that may not be listed is named, and makes the result unknown', async (t) => {

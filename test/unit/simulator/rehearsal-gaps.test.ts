@@ -41,7 +41,7 @@ function withWeb(app: App = {}): SettledCluster {
   return cluster;
 }
 
-test.serial('an applied object whose effect is not simulated is unknown, unless it is unchanged', async (t) => {
+test.serial('a changed object is named as untried or unknown, and one that was not read is unknown', async (t) => {
   const manifestsOf = (n: number) => [
     anObject('v1', 'Service', inShop('a'), { spec: { ports: [{ port: n }] } }),
     anObject('networking.k8s.io/v1', 'Ingress', inShop('a'), { spec: { rules: [{ host: `a${n}` }] } }),
@@ -53,23 +53,33 @@ test.serial('an applied object whose effect is not simulated is unknown, unless 
   const [cluster, scaled] = [withWeb(), web({ replicas: 3 })];
   for (const manifest of manifestsOf(1)) cluster.add(setLastApplied(manifest, manifest));
   t.regex(await apply(cluster, scaled, ...manifestsOf(1)), /no harm found/);
-  for (const text of [await apply(cluster, scaled, ...manifestsOf(2)), await apply(saved(cluster), ...manifestsOf(1))])
-    for (const { kind } of manifestsOf(1)) t.regex(text, new RegExp(`is unknown.*Unknown: [a-z ]*${kind} `));
+  const changed = await apply(cluster, scaled, ...manifestsOf(2));
+  t.regex(changed, /is unknown.*Unknown: the effect of ResourceQuota shop.a /);
+  t.regex(changed, /Not tried.*service.a: spec.ports.*ingress.a: spec.rules.*data.b .removed.*imagePullSecrets/);
+  const unread = await apply(saved(cluster), ...manifestsOf(1));
+  for (const { kind } of manifestsOf(1)) t.regex(unread, new RegExp(`is unknown.*Unknown: [a-z ]*${kind} `));
   t.regex(await apply(cluster, scaled, anObject('v1', 'Secret', inShop('a'))), /is unknown.*Secret shop.a is not/);
 });
 
-test.serial('a template is unknown if it needs a new key or a driver, drops a port, or starts no pod', async (t) => {
+test.serial('a template is unknown if it needs a new key or a driver, or starts no pod', async (t) => {
   const withKey = (key: string) => ({ env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'a', key } } }] });
   const container = { ...withKey('password'), ports: [{ containerPort: 80 }] };
   const cluster = withWeb({ container });
   const cases: [App, RegExp][] = [
-    [{ container: { ...container, image: 'app:2' } }, /no harm found.*new images exist and start: app:2/],
-    [{ container: { ...container, ...withKey('pasword') } }, /is unknown.*key pasword of Secret a in shop may not/],
-    [{ container: withKey('password') }, /is unknown.*lose the port 80/],
+    [{ container: { ...container, image: 'app:2' } }, /no harm found.*Not tried.*image \(app:2\)/],
+    [{ container: { ...container, ...withKey('pasword') } }, /is unknown.*key pasword of Secret shop.a may not/],
     [{ pod: { volumes: [{ name: 'a', csi: { driver: 'example.com' } }] } }, /is unknown.*inline csi volume/],
     [{ cpu: 5_000, spec: { paused: true } }, /is unknown.*no pod starts from its new template/],
   ];
   for (const [change, expected] of cases) t.regex(await apply(cluster, web({ container, ...change })), expected);
+});
+
+test.serial('without the Services in the copy, a dropped port is unknown, and other steps are not', async (t) => {
+  const { source } = withWeb({ container: { ports: [{ containerPort: 80 }] } });
+  const { services: _, ...objects } = source.copy.objects;
+  const cluster = { source: { ...source, copy: { ...source.copy, objects } } };
+  t.regex(await apply(cluster, web()), /is unknown.*lose the port 80/);
+  t.regex(await drain(cluster), /no harm found/);
 });
 
 test.serial('an outdated export, a repeated manifest and an invalid Job are not safe', async (t) => {

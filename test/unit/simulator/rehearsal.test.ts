@@ -98,7 +98,7 @@ test.serial('a lost quorum is reported, and nothing is replaced without it', asy
   const cluster = aShop();
   for (const node of cluster.objects.slice(1, 4)) node.metadata.labels![CONTROL_PLANE_LABEL] = '';
   t.is((await lose(cluster.source, 'n1')).verdict, 'safe');
-  t.regex(textOf(await lose(cluster.source, 'n1', 'n2')), /stays at 1 of 3 ready.*loses its quorum/s);
+  t.regex(textOf(await lose(cluster.source, 'n1', 'n2')), /loses its quorum.*stays at 1 of 3 ready/s);
 });
 
 test.serial('an unready pod and its replacements stay unready, until the template changes', async (t) => {
@@ -142,7 +142,7 @@ test.serial('operators, other schedulers, webhooks, unreadable types and drift a
     'no harm found': (cluster) => cluster.add(aWebhook({ matchLabels: { app: 'other' } })),
     'unknown.*guard may change or refuse pods': (cluster) => cluster.add(aWebhook({})),
     'unknown.*scheduler volcano': (cluster) => cluster.run('gang', [0, 1], { pod: { schedulerName: 'volcano' } }),
-    'unknown.*even without the step': (cluster) => cluster.run('growing', [2], { replicas: 2 }),
+    'unknown.*even without the step': (cluster) => cluster.run('growing', [0], { replicas: 2 }),
     'unknown.*operator of its Pg': (cluster) =>
       cluster.run('pg', [0, 1], { replicas: 0 }).map((pod) => Object.assign(pod.metadata, { ownerReferences })),
   };
@@ -240,7 +240,7 @@ test.serial('weakest agrees with an exhaustive search on six nodes', async (t) =
   );
   t.deepEqual(Object.fromEntries(found), smallest);
   t.deepEqual([smallest['victim'], smallest['spread']], [['n2'], undefined]);
-  t.regex(textOf(report), /run 2 replicas.*preempts it.*priorityClassName.*zone a.*io\/zone.*run 3 replicas/s);
+  t.regex(textOf(report), /preempts it.*add capacity.*add a node.*zone a.*run 3 replicas.*nodes and zones/s);
 });
 
 test.serial('an outage becomes a valid experiment, and text in the HTML report stays text', async (t) => {

@@ -89,7 +89,7 @@ function renderGrid(report: Report, findings: readonly Finding[]): string {
   const doubted = new Set(report.weaknesses?.filter(({ result }) => result === 'unknown').map((it) => it.workload));
   const renderCell = (name: string, outcome: Outcome | undefined) => {
     const verdict = outcome && verdictOfEffect(outcome.effect);
-    if (verdict !== 'harm' && (doubted.has(name) || report.doubts.length > 0))
+    if (verdict !== 'harm' && (doubted.has(name) || (report.weaknesses && report.doubts.length > 0)))
       return '<td class="unknown">unknown</td>';
     return outcome ? `<td class="${verdict}">${effectText(outcome)}</td>` : '<td>–</td>';
   };

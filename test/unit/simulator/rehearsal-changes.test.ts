@@ -1,0 +1,197 @@
+/** `rehearse apply` judges each changed field. */
+import test from 'ava';
+import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step.js';
+import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
+import { deleteStep } from '../../../cli/commands/chaos/rehearse/steps.js';
+import { setLastApplied } from '../../../schemas/apply/last-applied.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { RehearsalThread, type RehearsalRequest } from '../../../simulator/rehearsal/rehearsal-thread.js';
+import { anApp, anObject, type App, inShop, selectorOf } from '../../harness/fixtures/rehearsal-manifests.js';
+import { SettledCluster } from '../../harness/stage/settled-cluster.js';
+
+const thread = new RehearsalThread(new URL('../../../bundle/rehearsal-worker.js', import.meta.url));
+test.after.always(() => thread.close());
+
+const container = {
+  ports: [{ name: 'http', containerPort: 8080 }],
+  env: [{ name: 'MODE', valueFrom: { configMapKeyRef: { name: 'web', key: 'mode' } } }],
+  readinessProbe: { httpGet: { port: 'http' } },
+  livenessProbe: { httpGet: { port: 8080 } },
+};
+const web = (change: App['container'] = {}, app: App = {}) =>
+  anApp('web', { replicas: 2, ...app, container: { ...container, ...change } });
+const service = (port: object = {}, selector: object = { app: 'web' }, name = 'web') =>
+  anObject('v1', 'Service', inShop(name), {
+    spec: { selector, ports: [{ name: 'web', port: 80, targetPort: 8080, ...port }] },
+  });
+const config = (data: object = { mode: 'a' }) => anObject('v1', 'ConfigMap', inShop('web'), { data });
+const ingress = (name = 'web', port: object = { name: 'web' }) =>
+  anObject('networking.k8s.io/v1', 'Ingress', inShop('web'), { spec: { defaultBackend: { service: { name, port } } } });
+const account = () => anObject('v1', 'ServiceAccount', inShop('web'));
+const webhook = (failurePolicy: string) =>
+  anObject(
+    'admissionregistration.k8s.io/v1',
+    'MutatingWebhookConfiguration',
+    { name: 'injector' },
+    {
+      webhooks: [{ failurePolicy, rules: [{ apiGroups: [''], resources: ['pods'], operations: ['CREATE'] }] }],
+    },
+  );
+
+function aShop(...others: KubeObject[]): SettledCluster {
+  const cluster = new SettledCluster(3);
+  cluster.run('web', [0, 1], { container });
+  for (const object of [service(), config(), ingress(), account(), ...others])
+    cluster.add(setLastApplied(object, object));
+  return cluster;
+}
+
+function withPodLabels(object: KubeObject, labels: object): KubeObject {
+  Object.assign(object['spec'].template.metadata.labels, labels);
+  return object;
+}
+
+async function apply(
+  objects: KubeObject[],
+  cluster = aShop(),
+  options: Partial<RehearsalRequest> = {},
+): Promise<string> {
+  const { source } = cluster;
+  const question = applyStep(source, objects, 'It');
+  return reportLines(await thread.rehearse({ copy: source.copy, question, seed: 1, ...options })).join(' ');
+}
+
+test.serial("a chart's new version label is safe, also for a strict pipeline", async (t) => {
+  const objects = [withPodLabels(web(), { 'helm.sh/chart': 'web-2' }), service(), config(), ingress(), account()];
+  for (const { metadata } of objects) metadata.labels = { 'helm.sh/chart': 'web-2' };
+  t.regex(await apply(objects, aShop(), { isStrict: true }), /^It: no harm found\./);
+});
+
+test.serial('an untried change is named without its value, and makes a strict rehearsal unknown', async (t) => {
+  const objects = [web({ image: 'app:2', args: ['hunter2'] }), config({ mode: 'hunter2' })];
+  const text = await apply(objects);
+  t.regex(text, /no harm found, with untried changes in 2 objects.*image \(app:2\).*args.*configmap.web: data.mode/);
+  t.false(text.includes('hunter2'));
+  t.regex(await apply(objects, aShop(), { isStrict: true }), /is unknown/);
+});
+
+test.serial('a change that cannot start is harm, also if no pod starts now', async (t) => {
+  const tiny = { resources: { limits: { memory: '128m' } } };
+  const jobTemplate = {
+    spec: { template: anApp('a', { container: { ...tiny }, pod: { restartPolicy: 'Never' } })['spec'].template },
+  };
+  const cases: [KubeObject, RegExp][] = [
+    [web(tiny), /rollout stuck.*memory limit 128m.*Warnings.*fractional byte value/],
+    [web(tiny, { spec: { strategy: { type: 'Recreate' } } }), /stays down.*memory limit 128m/],
+    [web({ image: 'App:2' }), /rollout stuck.*must be lowercase/],
+    [web({ securityContext: { runAsNonRoot: true, runAsUser: 0 } }), /rollout stuck.*runAsNonRoot/],
+    [
+      web({ env: [{ name: 'MODE', valueFrom: { configMapKeyRef: { name: 'web', key: 'mod' } } }] }),
+      /stuck.*has no key mod/,
+    ],
+    [config({ mod: 'a' }), /next pod of shop.deployment.web will not work: ConfigMap shop.web has no key mode/],
+    [anApp('idle', { replicas: 0, container: tiny }), /next pod of shop.deployment.idle will not work/],
+    [
+      anObject('batch/v1', 'CronJob', inShop('a'), { spec: { schedule: '@daily', jobTemplate } }),
+      /next pod of shop.cronjob.a/,
+    ],
+  ];
+  for (const [object, expected] of cases) t.regex(await apply([object]), new RegExp(`do harm.*${expected.source}`));
+});
+
+test.serial('a probe that moves to an undeclared port fails, unless the program changes too', async (t) => {
+  const moved = { httpGet: { port: 80 } };
+  t.regex(await apply([web({ livenessProbe: moved })]), /stays down.*livenessProbe.*port 80.*restarted/);
+  t.regex(await apply([web({ readinessProbe: moved })]), /rollout stuck.*readinessProbe.*never becomes ready/);
+  t.regex(await apply([web({ readinessProbe: { httpGet: { port: 'htp' } } })]), /rollout stuck/);
+  t.regex(await apply([web({ livenessProbe: moved, image: 'app:2' })]), /is unknown.*\[probe.shop.deployment.web\]/);
+  t.regex(
+    await apply([anApp('new', { container: { livenessProbe: moved } })]),
+    /no harm found.*port 80, which it does not/,
+  );
+});
+
+test.serial('a Service without a ready endpoint on its port is down', async (t) => {
+  const moved = {
+    args: ['9090'],
+    ports: [{ name: 'http', containerPort: 9090 }],
+    livenessProbe: { httpGet: { port: 9090 } },
+  };
+  const cases: [KubeObject[], RegExp][] = [
+    [[service({}, { app: 'wbe' })], /stays down.*no pod matches its selector app=wbe/],
+    [[service({ targetPort: 80 })], /stays down.*targetPort 80.TCP/],
+    [[service({ targetPort: 'https' })], /stays down.*targetPort https/],
+    [[service({ port: 81 })], /stays down.*port 80.TCP is removed/],
+    [[web(moved)], /stays down.*targetPort 8080/],
+    [[web(moved), service({ targetPort: 9090 })], /down for about 2\d s/],
+    [[withPodLabels(web(), { v: '2' }), service({}, { app: 'web', v: '2' })], /down for about 2\d s/],
+  ];
+  for (const [objects, expected] of cases) t.regex(await apply(objects), new RegExp(`service.web +${expected.source}`));
+  t.regex(await apply([web(moved), service({ targetPort: 'http' })]), /no harm found/);
+  t.regex(await apply([web({ ports: [], readinessProbe: container.livenessProbe })]), /no harm found/);
+  t.regex(await apply([service({}, { app: 'later' }, 'new')]), /is unknown.*\[service.shop.service.new\]/);
+  const { source } = aShop();
+  const deletion = await thread.rehearse({ copy: source.copy, question: deleteStep(source, ['svc/web']), seed: 1 });
+  t.like(deletion.scenarios[0]!.outcomes, [{ workload: 'shop/service/web', effect: 'staysDown' }]);
+});
+
+test.serial('a rollout does not take down the Service of a label that the application sets', async (t) => {
+  const cluster = aShop(service({}, { app: 'web', role: 'leader' }, 'leader'));
+  const pod = cluster.objects.find(({ kind }) => kind === 'Pod')!;
+  pod.metadata.labels = { ...pod.metadata.labels, role: 'leader' };
+  t.regex(await apply([web({ image: 'app:2' })], cluster), /no harm found/);
+});
+
+test.serial('a broken backend of an Ingress and a used node port are harm', async (t) => {
+  t.regex(await apply([ingress('wbe')]), /do harm.*Service wbe, which does not exist/);
+  t.regex(await apply([service({ name: 'http' })]), /do harm.*port web of Service web/);
+  const [first, second] = ['a', 'b'].map((name) => service({ nodePort: 30_080 }, undefined, name));
+  for (const it of [first!, second!]) it['spec'].type = 'NodePort';
+  t.regex(await apply([second!], aShop(first!)), /do harm.*nodePort 30080 is already allocated/);
+});
+
+test.serial('a label is unknown if a NetworkPolicy selects it, or if it configures a namespace', async (t) => {
+  const spec = {
+    podSelector: { matchLabels: { guarded: 'yes' } },
+    ingress: [{ from: [{ podSelector: selectorOf('a') }] }],
+  };
+  const cluster = aShop(anObject('networking.k8s.io/v1', 'NetworkPolicy', inShop('guard'), { spec }));
+  const namespace = (labels: object) => anObject('v1', 'Namespace', { name: 'shop', labels });
+  t.regex(await apply([withPodLabels(web(), { guarded: 'yes' })], cluster), /is unknown.*network-policy.shop.guard/);
+  t.regex(await apply([withPodLabels(web(), { other: 'yes' }), namespace({ team: 'a' })], cluster), /no harm found/);
+  t.regex(await apply([namespace({ 'pod-security.kubernetes.io/enforce': 'restricted' })]), /is unknown/);
+});
+
+test.serial('an accepted doubt no longer counts, and hides neither other doubts nor harm', async (t) => {
+  const secrets = ['a', 'ab'].map((name) => anObject('v1', 'Secret', inShop(name), { stringData: { user: 'x' } }));
+  const accept = (objects: KubeObject[], ...accepted: string[]) => apply(objects, aShop(), { accepted });
+  t.regex(await accept(secrets, 'secret/shop/a'), /is unknown.*\[secret.shop.ab\].*Accepted: +secret.shop.a /);
+  t.regex(await accept(secrets, 'secret'), /no harm found, with 2 accepted doubts/);
+  t.regex(await accept([...secrets, service({ port: 81 })], 'secret'), /do harm/);
+  const env = [{ name: 'A', valueFrom: { secretKeyRef: { name: 'a', key: 'usr' } } }];
+  t.regex(
+    await accept([...secrets, web({ env })], 'secret'),
+    /is unknown.*usr of Secret shop.a is not in its manifest/,
+  );
+});
+
+test.serial('a webhook for new pods counts only where pods are added, and an optional one is untried', async (t) => {
+  const [required, optional, restarted] = [aShop(webhook('Fail')), aShop(webhook('Ignore')), web({}, { cpu: 60 })];
+  t.regex(await apply([web({}, { replicas: 1 })], required), /no harm found\./);
+  t.regex(await apply([restarted], required), /is unknown.*\[webhook.injector\]/);
+  t.regex(await apply([restarted], optional), /no harm found.*Not tried.*webhook.injector/);
+  t.regex(await apply([restarted], optional, { isStrict: true, accepted: ['webhook/injector'] }), /no harm found/);
+  for (const { kind, spec } of optional.objects)
+    if (kind === 'Pod') spec.containers = [...spec.containers, { name: 'sidecar', image: 'proxy' }];
+  t.regex(await apply([restarted], optional), /is unknown.*\[webhook.injector\]/);
+});
+
+test.serial('a field that Helm has set is removed if the manifest lacks it', async (t) => {
+  const cluster = aShop();
+  const { metadata } = cluster.objects.find(({ kind }) => kind === 'ConfigMap')!;
+  const fieldsV1 = { 'f:data': { '.': {}, 'f:mode': {} }, 'f:metadata': { 'f:annotations': { '.': {} } } };
+  const entry = { manager: 'helm', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1', fieldsV1 };
+  Object.assign(metadata, { annotations: { other: 'kept' }, managedFields: [entry] });
+  t.regex(await apply([config()], cluster), /no harm found\./);
+  t.regex(await apply([config({ mod: 'a' })], cluster), /do harm.*has no key mode/);
+});
