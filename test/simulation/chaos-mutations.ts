@@ -14,6 +14,10 @@ const mutatorOf =
 const fault = mutatorOf('pod fault', 'features/pod-faults/node-faults.js', 'unit/features/pod-faults/node-faults');
 /** Rehearsals run from a minified bundle, in which local variables have no stable names. */
 const gap = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-gaps');
+const change = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-changes');
+const search = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-search');
+const manifest = (file: string) =>
+  mutatorOf('rehearsal', `cli/commands/chaos/rehearse/apply/${file}.js`, 'unit/simulator/rehearsal-changes');
 
 export const chaosMutations = [
   fault('it strikes another pod', 'one.uid === uid &&', 'true ||'),
@@ -26,15 +30,28 @@ export const chaosMutations = [
   fault('an ended one counts as in force', 'isActive() === false', 'isActive() === null'),
   fault('their number has no limit', '>= FAULTS_PER_POD_MAX', '< 0'),
   fault('a freeze does not wait for a start', 'worker.isStartingOrStopping', 'false'),
-  gap('an unreadable type is ignored', '"some types could not be read"', 'false'),
-  gap('a webhook is ignored', 'this.#hooks.filter(', '[].filter('),
-  gap("a Secret's key is assumed to exist", '!this.#existing.has(', 'false&&('),
-  gap('another scheduler is ignored', '`its scheduler ', 'false&&`'),
-  gap('other victims of a preemption are ignored', 'this.#runDoubts.add(OTHER_VICTIMS)', '0'),
-  gap('weakest ignores other victims', 'Math.max(this.#preemptorPriority', 'Math.min(this.#preemptorPriority'),
-  gap('a finalizer is ignored', '`its finalizer ', 'false&&`'),
-  gap('readiness gates are ignored', '"its readiness gates are not simulated"', 'false'),
-  gap('scheduling gates are ignored', '"its scheduling gates are not simulated"', 'false'),
-  gap('ResourceClaims are ignored', '"its ResourceClaims are not simulated"', 'false'),
-  gap("a site's policies are ignored", '"the policies of its site are not simulated"', 'false'),
+  gap('an unreadable type is ignored', '"some types could not be read")', '"")&&false'),
+  gap('a webhook is ignored', '=>matchesHook(', '=>false&&('),
+  gap("a Secret's key is assumed to exist", 'if(this.#existing.has(entryText(', 'if(true||(entryText('),
+  gap('another scheduler is ignored', 'doubt("scheduler"', 'false&&(""'),
+  gap('other victims of a preemption are ignored', 'this.runDoubts.push(OTHER_VICTIMS)', '0'),
+  gap('weakest ignores other victims', 'Math.max(this.preemptorPriority', 'Math.min(this.preemptorPriority'),
+  gap('a finalizer is ignored', 'doubt("finalizer"', 'false&&(""'),
+  gap('readiness gates are ignored', '"its readiness gates are not simulated")', '"")&&false'),
+  gap('scheduling gates are ignored', '"its scheduling gates are not simulated")', '"")&&false'),
+  gap('ResourceClaims are ignored', 'doubt("resource-claim"', 'false&&(""'),
+  gap("a site's policies are ignored", 'doubt("site"', 'false&&(""'),
+  change('Services are not judged', '...judgeServices(', '...(()=>[])('),
+  change('a failure that shows only later is ignored', '?findLatentFailures(', '?(()=>[])('),
+  change("an Ingress's backends are ignored", '...findBrokenBackends(', '...(()=>[])('),
+  change('a label that a NetworkPolicy selects is harmless', '...findPolicyDoubts(', '...(()=>[])('),
+  manifest('predict-pods')('any memory limit starts', '6 * 2 ** 20', '0'),
+  manifest('predict-pods')('a moved probe works', "? 'fails' : 'doubtful';\n}", "? 'works' : 'doubtful';\n}"),
+  manifest('field-rules')('an untried field is not named', 'untried: names', 'untried: []'),
+  search('a budget needs no pod', '=countNeededDuring(', '=(()=>0)('),
+  search('a database is told to add a replica', 'if(keepsData(', 'if(false&&('),
+  search('a fix is advised although it fails', 'new Set(findSurvivors(', 'new Set(((a,b,ids)=>ids)('),
+  search('frozen pods take no room', ',...ballast]', ']'),
+  search('frozen pods repel none', '=>interact(', '=>false&&('),
+  search('frozen pods are never preempted', '&&mayPreemptFrozen)', '&&false)'),
 ];

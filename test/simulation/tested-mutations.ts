@@ -193,6 +193,20 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'false',
   },
   {
+    name: 'takeover: node links wait for their first message',
+    module: 'runtime/host/actor-host.js',
+    test: 'unit/runtime/host/actor-host',
+    find: 'await listExisting?.()',
+    replace: 'undefined',
+  },
+  {
+    name: 'takeover: an agent ignores the greeting of a new link',
+    module: 'node-agent/node/registration.js',
+    test: 'unit/actors/node-links/resumed-sessions',
+    find: 'isNewLink && ',
+    replace: 'false && ',
+  },
+  {
     name: 'survivors exchange shards during a takeover',
     module: 'runtime/shards/shard-claims.js',
     test: 'simulation/takeover',

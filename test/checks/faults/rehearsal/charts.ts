@@ -97,4 +97,8 @@ async function check(): Promise<boolean> {
   return unknown === 0 && counts.unchanged === names.length && counts.decided >= VERDICT_SHARE_MIN * names.length;
 }
 
-process.exitCode = (await check().finally(() => removeTroupe(troupe))) ? 0 : 1;
+try {
+  process.exitCode = (await check()) ? 0 : 1;
+} finally {
+  await removeTroupe(troupe);
+}

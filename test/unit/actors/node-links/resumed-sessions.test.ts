@@ -1,4 +1,5 @@
 import test from 'ava';
+import { ping } from '../../../../runtime/reconcile/node-ping.js';
 import { TooManyRequestsError } from '../../../../schemas/errors.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import { startSessionStage } from './session-stage.js';
@@ -124,4 +125,14 @@ test('an agent registers if a difference does not add up to the whole list', asy
   await outage(session);
   t.is(session.answered('register').length, 1);
   t.deepEqual(keysOf(session), ['default/web']);
+});
+
+test("an agent resumes at once when a new link greets it, but not for another host's ping", async (t) => {
+  const { stage, answered, pass } = await startSessionStage();
+  await ping(stage.bus, 'node-a', 1_000);
+  await pass(2);
+  t.is(answered('resume').length, 0);
+  await ping(stage.bus, 'node-a', 1_000, { isNewLink: true });
+  await pass(2);
+  t.is(answered('resume').length, 1);
 });

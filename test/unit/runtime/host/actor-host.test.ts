@@ -7,6 +7,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
+import { slotOf } from '../../../../runtime/snapshots/slots.js';
 import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 /** Like the system clock, fires timers a fraction of a millisecond early. */
@@ -74,4 +75,23 @@ test('an actor that is still starting learns that its shard was dropped, and its
     signals.map(({ aborted }) => aborted),
     [true, false],
   );
+});
+
+test('the existing actors of a claimed shard start without a message, and those of other shards do not', async (t) => {
+  const clock = new ManualClock();
+  const shards = new OwnedShards(new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' }), 'a');
+  await shards.claimAll(['node-link']);
+  const contextOf = (_type: string, name: string) => ({ name }) as ActorContext;
+  const host = new ActorHost({ bus: new MemoryBus(), shards, clock, logger: silentLogger }, contextOf);
+  const [names, started] = [Array.from({ length: 20 }, (_, i) => `node-${i}`), [] as string[]];
+  const create = ({ name }: ActorContext) => ({ start: async () => void started.push(name) });
+  host.define({ type: 'node-link', listExisting: async () => names, create });
+  const slot = slotOf('node-link', 'node-0');
+  await host.open('node-link', new Map([[slot, shards.token('node-link', slot)!]]));
+  await settle();
+  t.deepEqual(
+    started,
+    names.filter((name) => slotOf('node-link', name) === slot),
+  );
+  t.true(started.length < names.length);
 });

@@ -48,10 +48,10 @@ export async function readOriginals(
   }
 
   for (const manifest of manifests) {
-    const { name = '', namespace: named } = manifest.metadata;
+    const { name, namespace: named } = manifest.metadata;
     const [definition, namespace] = [kindOfObject(manifest), named || defaultNamespace];
     const type = definition ?? types?.find(manifest.apiVersion, manifest.kind);
-    if (type) await read(type, namespace, name);
+    if (type && name) await read(type, namespace, name);
     for (const used of definition ? listUsedConfigMaps(manifest, namespace) : [])
       await read(kindByType('configmaps')!, namespace, used);
   }

@@ -120,4 +120,8 @@ async function compare(): Promise<boolean> {
   return faults === 0 && (edits.length < all.length || found >= FOUND_SHARE_MIN * mistakes);
 }
 
-process.exitCode = (await compare().finally(() => removeTroupe(troupe))) ? 0 : 1;
+try {
+  process.exitCode = (await compare()) ? 0 : 1;
+} finally {
+  await removeTroupe(troupe);
+}

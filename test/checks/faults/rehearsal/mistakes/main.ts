@@ -14,5 +14,8 @@ const child = spawn(enter!, args, {
   stdio: 'inherit',
 });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
-const [code] = await once(child, 'exit').finally(stop);
-process.exitCode = code ?? 1;
+try {
+  process.exitCode = (await once(child, 'exit'))[0] ?? 1;
+} finally {
+  await stop();
+}
