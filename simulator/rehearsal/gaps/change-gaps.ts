@@ -9,15 +9,16 @@ import {
   type ObjectStep,
   type Question,
   type Remarks,
+  requiredEntries,
   type Untried,
   type Write,
 } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { type Doubt, doubt, present } from '../model/doubts.js';
-import { templateOf } from '../model/templates.js';
+import { nextPodOf, templateOf } from '../model/templates.js';
 import { WORKLOAD_TYPES } from '../model/workloads.js';
 import { type Hook, isOptional } from './admission-hooks.js';
-import { findFederation, matchHooks } from './gaps.js';
+import { doubtOfSecretKey, findFederation, matchHooks } from './gaps.js';
 import { findBrokenBackends, findUsedNodePorts } from './routing-problems.js';
 import { findJoinedServices, findLabelDoubts } from './selected-labels.js';
 
@@ -45,6 +46,7 @@ function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Ho
   const required = hooks.filter((hook) => !isOptional(hook));
   const doubts = present<Doubt>([
     ...step.doubts,
+    ...findLostSecretKeys(step, initial),
     ...writes.flatMap((write) => (isPodCreation(write) ? [] : matchHooks(required, write, initial))),
     ...writes.map(({ namespace }) => findFederation(namespace, initial)),
     ...pairs.flatMap(({ object, old }) =>
@@ -57,6 +59,18 @@ function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Ho
   ];
   const problems = isApply ? [...findBrokenBackends(step, initial), ...findUsedNodePorts(step, initial)] : [];
   return { problems, doubts, untried: mergeByObject(untried), warnings: step.warnings };
+}
+
+/** Running pods keep such a key, but the next ones need it. A Secret without any key is there for a program to fill. */
+function findLostSecretKeys({ objects, keys }: ObjectStep, { workloads }: ClusterState): Doubt[] {
+  const existing = [...workloads.all.values()].flatMap(({ object, kind }) =>
+    object && kind !== 'Job' ? [object] : [],
+  );
+  const afterStep = new Map([...existing, ...objects].map((object) => [idOf(object), object]));
+  return [...afterStep.values()]
+    .flatMap((object) => requiredEntries(nextPodOf(object)))
+    .filter(({ source, key }) => source.startsWith('Secret') && keys[source]?.length && !keys[source].includes(key))
+    .map(doubtOfSecretKey);
 }
 
 const findOld = (object: KubeObject, initial: ClusterState): KubeObject | undefined =>

@@ -6,6 +6,7 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { PersistentVolumeClaim, Pod } from '../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import {
+  idOfConfigMap,
   isAdmissionType,
   type ObjectStep,
   objectsOf,
@@ -28,6 +29,9 @@ export function findFederation(namespace: string | undefined, state: ClusterStat
 }
 
 const entryText = ({ source, key }: RequiredEntry): string => `the key ${key} of ${source}`;
+
+export const doubtOfSecretKey = (entry: RequiredEntry): Doubt =>
+  doubt('secret-key', `${entry.source.split(' ')[1]}/${entry.key}`, `${entryText(entry)} is not in its manifest`);
 
 export class Gaps {
   readonly hooks: readonly Hook[];
@@ -102,9 +106,8 @@ export class Gaps {
     const [[kind, key = ''], known] = [entry.source.split(' '), this.#keys[entry.source]];
     if (this.#existing.has(entryText(entry)) || known?.includes(entry.key)) return undefined;
     const text = `${entryText(entry)} may not exist`;
-    if (kind === 'ConfigMap') return known ? undefined : doubt('uncompared', key.replace('/', '/configmap/'), text);
-    if (!known) return doubt('secret', key, text);
-    return doubt('secret-key', `${key}/${entry.key}`, `${entryText(entry)} is not in its manifest`);
+    if (kind === 'ConfigMap') return known ? undefined : doubt('uncompared', idOfConfigMap(key), text);
+    return known ? doubtOfSecretKey(entry) : doubt('secret', key, text);
   }
 
   /** Whether a ready pod has other containers or requests than its template. */

@@ -1,4 +1,5 @@
 /** Finds what selects a label that an apply changes, besides the Services and controllers that a run covers. Pure. */
+import type { IPodAffinityTerm } from '../../../schemas/api/core-v1.js';
 import { FEDERATED_LABEL } from '../../../schemas/federation/federated-namespace.js';
 import {
   containsLabels,
@@ -11,7 +12,8 @@ import { idOf, objectsOf, type Untried } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { type Doubt, doubt } from '../model/doubts.js';
 import { declaredPortsOf, templateOf } from '../model/templates.js';
-import type { Hook } from './admission-hooks.js';
+import { namespaceOf, type Workload } from '../model/workloads.js';
+import { type Hook, matchesHook } from './admission-hooks.js';
 
 const POLICIES = 'networkpolicies.networking.k8s.io';
 /** The prefixes of the labels by which a namespace configures the API server. */
@@ -41,7 +43,40 @@ export function findLabelDoubts(
 ): Doubt[] {
   if (!old) return [];
   if (object.kind === 'Namespace') return findNamespaceDoubts(object, old, initial, hooks);
-  return templateOf(object) ? [...findPolicyDoubts(object, old, initial), ...findUncopied(object, old, initial)] : [];
+  if (!templateOf(object)) return [];
+  return [
+    ...findPolicyDoubts(object, old, initial),
+    ...findLeftHooks(object, old, initial, hooks),
+    ...findLostAffinities(object, old, initial),
+    ...findUncopied(object, old, initial),
+  ];
+}
+
+/** The pods may need what such a webhook has added, such as a sidecar. */
+function findLeftHooks(object: KubeObject, old: KubeObject, initial: ClusterState, hooks: readonly Hook[]): Doubt[] {
+  const creation = { operation: 'CREATE', group: '', resource: 'pods', namespace: object.metadata.namespace } as const;
+  const sees = (hook: Hook, it: KubeObject) => matchesHook(hook, { ...creation, labels: podLabelsOf(it) }, initial);
+  return hooks
+    .filter((hook) => sees(hook, old) && !sees(hook, object))
+    .map((hook) => doubtOfHookLabel(hook, `the pods of ${idOf(object)}`));
+}
+
+const doubtOfHookLabel = ({ kind, name }: Hook, whose: string): Doubt =>
+  doubt('webhook', name, `${kind} ${name} selects a label of ${whose} that changes`);
+
+/** The running pods of such a workload stay, but its next one may find no node. */
+function findLostAffinities(object: KubeObject, old: KubeObject, { workloads }: ClusterState): Doubt[] {
+  const id = idOf(object);
+  const isLost = (other: Workload, { labelSelector, namespaces, namespaceSelector }: IPodAffinityTerm): boolean => {
+    const isNear = !!namespaceSelector || (namespaces ?? [namespaceOf(other)]).includes(object.metadata.namespace!);
+    const selects = (it: KubeObject): boolean => matchesSelector(labelSelector, podLabelsOf(it));
+    return isNear && selects(old) && !selects(object);
+  };
+  const termsOf = (other: Workload): IPodAffinityTerm[] =>
+    templateOf(other.object)?.spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return [...workloads.all.values()]
+    .filter((other) => other.id !== id && termsOf(other).some((term) => isLost(other, term)))
+    .map((other) => doubt('object', id, `the podAffinity of ${other.id} selects a label that the pods of ${id} lose`));
 }
 
 function findPolicyDoubts(object: KubeObject, old: KubeObject, { copy }: ClusterState): Doubt[] {
@@ -86,9 +121,7 @@ function findNamespaceDoubts(object: KubeObject, old: KubeObject, { copy }: Clus
     ...changed
       .filter((key) => NAMESPACE_SETTINGS.some((prefix) => key.startsWith(prefix)))
       .map((key) => doubt('object', idOf(object), `the label ${key} of ${whose} changes, which affects later pods`)),
-    ...hooks
-      .filter(isAffected)
-      .map(({ kind, name }) => doubt('webhook', name, `${kind} ${name} selects a label of ${whose} that changes`)),
+    ...hooks.filter(isAffected).map((hook) => doubtOfHookLabel(hook, whose)),
     ...objectsOf(copy, POLICIES)
       .filter((policy) => peersOf(policy).some(isAffected))
       .map((policy) => doubtOfPolicy(policy, whose)),

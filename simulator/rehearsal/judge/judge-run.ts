@@ -6,7 +6,7 @@ import type { Job, KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
 import type { Gaps } from '../gaps/gaps.js';
 import { type Budget, findBudgets } from '../model/budgets.js';
-import { type Doubt, type Doubts, doubt } from '../model/doubts.js';
+import { covers, type Doubt, type Doubts, doubt } from '../model/doubts.js';
 import type { Effect, Outcome } from '../model/report.js';
 import { countWanted, isPerNode, type Workload } from '../model/workloads.js';
 import type { Run } from '../run/run.js';
@@ -16,6 +16,8 @@ import { readyOf, type Timeline } from './timelines.js';
 
 /** More would mostly repeat one cause for each pod. */
 const CAUSES_MAX = 3;
+/** The blind spots for whose work a run's pods wait in vain. */
+const AWAITED = ['operator', 'scheduler', 'provisioner', 'resource-claim', 'gate', 'finalizer'];
 
 interface Judged {
   readonly workload: Workload;
@@ -56,7 +58,8 @@ function judgeWorkload(run: Run, { workload, old, timeline, budgets }: Judged, g
     ...run.doubts,
     ...findUntested(workload, old, ready),
   ]);
-  const [isBlind, outage] = [blindSpots.length > 0, findOutage(run, timeline, budgets)];
+  const isBlind = all.raise(blindSpots).length > 0 || waitsOnlyFor(blindSpots, run, workload);
+  const outage = findOutage(run, timeline, budgets);
   const lost = served.filter(({ spec }) => step && 'nodes' in step && step.nodes.includes(spec.nodeName!));
   const effectOf = (): Effect => {
     if (workload.isDeleted) return 'deleted';
@@ -71,7 +74,7 @@ function judgeWorkload(run: Run, { workload, old, timeline, budgets }: Judged, g
   const effect = effectOf();
   const isExplained = !isBlind && !['deleted', 'unknown', 'recovers'].includes(effect);
   const causes = [
-    outage && !workload.isDeleted && describeOutage(workload, outage, served, lost),
+    outage && !workload.isDeleted && describeOutage(run, workload, outage, served, lost),
     ...(isExplained ? [run.blockers.get(workload), ...describeShortage(run, workload, ready)] : []),
   ];
   return {
@@ -87,6 +90,14 @@ function judgeWorkload(run: Run, { workload, old, timeline, budgets }: Judged, g
     lostPods: lost.map(({ metadata }) => metadata.name),
     selector: selectorText(workload.object?.['spec']?.selector),
   };
+}
+
+/** Whether missing pods are explained by blind spots alone. To accept those is to trust that the pods will come. */
+function waitsOnlyFor(blindSpots: readonly Doubt[], run: Run, workload: Workload): boolean {
+  if (!blindSpots.some(({ name }) => AWAITED.some((kind) => covers(kind, name)))) return false;
+  const isRefused = run.blockers.has(workload) || run.createErrors.has(workload);
+  const cannotStart = (pod: Pod): boolean => !run.state.isServing(pod) && !!run.kubelets?.findObstacle(pod);
+  return !isRefused && ![...workload.pods.values()].some(cannotStart);
 }
 
 /** Returns why a run without harm proves nothing about the workload. */
@@ -109,7 +120,15 @@ function isRolloutStuck(object: KubeObject | undefined, old: KubeObject | undefi
 }
 
 /** It names no node, so that a report can group the workloads with the same cause. */
-function describeOutage({ object }: Workload, outage: Outage, served: readonly Pod[], lost: readonly Pod[]): string {
+function describeOutage(
+  { step }: Run,
+  { object }: Workload,
+  outage: Outage,
+  served: readonly Pod[],
+  lost: readonly Pod[],
+): string {
+  if (outage.budget && !outage.isLasting && step?.action === 'apply')
+    return 'its rollout replaces more pods at once than its PodDisruptionBudget allows; lower its maxUnavailable';
   if (outage.budget) return 'it has fewer ready pods than its PodDisruptionBudget needs';
   if (lost.length === served.length)
     return lost.length === 1 ? 'it has only one ready pod' : 'all its ready pods are lost together';

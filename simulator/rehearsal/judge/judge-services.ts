@@ -22,12 +22,17 @@ export function judgeServices(run: Run, workloads: readonly Outcome[], doubts: D
 
 /**
  * Whether an unchanged port tells nothing new: its workloads are down themselves, or it selects a label that is not in
- * their templates, such as that of a leader or of one member. A run does not move such labels.
+ * their templates, such as that of a leader or of one member. A run does not move such labels, so it is enough that a
+ * pod could get them.
  */
-function followsItsWorkloads({ initial }: Run, { servedBefore, before }: ServicePort, down: Set<string>): boolean {
+function followsItsWorkloads(run: Run, { service, servedBefore, before }: ServicePort, down: Set<string>): boolean {
   return servedBefore.every(({ metadata }) => {
-    const { id, object } = initial.workloads.byUid.get(metadata.uid)!;
-    return down.has(id) || (!!object && !containsLabels(before!.selector, templateOf(object)?.metadata?.labels));
+    const { id, object } = run.initial.workloads.byUid.get(metadata.uid)!;
+    const labels = templateOf(object)?.metadata?.labels ?? {};
+    if (down.has(id)) return true;
+    if (!object || containsLabels(before!.selector, labels)) return false;
+    const ofTemplate = Object.entries(before!.selector).filter(([name, value]) => labels[name] === value);
+    return run.services.hasEndpoint(service, { ...before!, selector: Object.fromEntries(ofTemplate) });
   });
 }
 

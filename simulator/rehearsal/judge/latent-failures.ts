@@ -1,21 +1,17 @@
 /** Finds the workloads whose next pod cannot start after an apply, although none has to start now. Pure. */
-import type { KubeObject } from '../../../schemas/meta/object.js';
-import { idOf, type ObjectStep } from '../model/cluster-copy.js';
-import { predictionOf, templateOf } from '../model/templates.js';
+import { idOf, idOfConfigMap, type ObjectStep } from '../model/cluster-copy.js';
+import { nextPodOf, predictionOf, templateOf } from '../model/templates.js';
 import type { Workload } from '../model/workloads.js';
 import { findMissingKey } from '../run/kubelets.js';
 import type { Run } from '../run/run.js';
 
 export function findLatentFailures({ state }: Run, step: ObjectStep): string[] {
   const applied = new Set(step.objects.map(idOf));
-  const wasApplied = ([source]: [string, unknown]) =>
-    applied.has(source.replace('ConfigMap ', '').replace('/', '/configmap/'));
+  const wasApplied = ([source]: [string, unknown]) => applied.has(idOfConfigMap(source.replace('ConfigMap ', '')));
   const appliedKeys = Object.fromEntries(Object.entries(step.keys).filter(wasApplied));
   const findCause = ({ id, object }: Workload): string | undefined => {
-    const template = templateOf(object);
-    const pod = { ...template, metadata: { ...template?.metadata, namespace: object?.metadata.namespace } };
     const keys = applied.has(id) ? step.keys : appliedKeys;
-    return predictionOf(template)?.failure?.cause ?? findMissingKey(pod as KubeObject, keys);
+    return predictionOf(templateOf(object))?.failure?.cause ?? findMissingKey(nextPodOf(object), keys);
   };
   return [...state.workloads.all.values()]
     .filter((it) => it.object && it.kind !== 'Job' && it.kind !== 'Pod' && it.serving.size === it.pods.size)

@@ -92,6 +92,9 @@ export const isStoredType = (type: string): boolean => !isAdmissionType(type) &&
 export const idOf = ({ kind, metadata }: KubeObject): string =>
   [metadata.namespace, kind.toLowerCase(), metadata.name].filter(Boolean).join('/');
 
+/** The same, from a ConfigMap's key. */
+export const idOfConfigMap = (key: string): string => key.replace('/', '/configmap/');
+
 export const objectsOf = <T = KubeObject>(copy: ClusterCopy, type: string): readonly T[] =>
   (copy.objects[type] ?? []) as readonly T[];
 

@@ -19,6 +19,12 @@ export function templateOf(object: KubeObject | undefined): PodTemplateSpec | un
   return object?.kind === 'CronJob' ? object['spec']?.jobTemplate?.spec?.template : object?.['spec']?.template;
 }
 
+/** A pod that the object's template would give, as far as its metadata goes. */
+export function nextPodOf(object: KubeObject | undefined): KubeObject {
+  const template = templateOf(object);
+  return { ...template, metadata: { ...template?.metadata, namespace: object?.metadata.namespace } } as KubeObject;
+}
+
 export const containersOf = (template: PodTemplateSpec | undefined): Container[] => [
   ...(template?.spec?.containers ?? []),
   ...(template?.spec?.initContainers ?? []),

@@ -28,7 +28,7 @@ const RETRY_MS = 20_000;
 /** How long a liveness probe with the default settings takes to fail. */
 const LIVENESS_MS = 30_000;
 
-const templateOf = (pod: Pod): string =>
+const revisionOf = (pod: Pod): string =>
   `${(controllerOf(pod) ?? pod.metadata).uid} ${pod.metadata.labels?.['controller-revision-hash']}`;
 const timeOf = ({ status }: Pod, type: string): number =>
   parseTime(conditionOf(status?.conditions, type)?.lastTransitionTime ?? '');
@@ -60,7 +60,7 @@ export class Kubelets {
       if (!pod.spec.nodeName || pod.metadata.deletionTimestamp) continue;
       this.#handled.add(`start ${pod.metadata.uid}`);
       if (!initial.isServing(pod) && !initial.isOnDeadNode(pod) && !hasFinished(pod))
-        this.#unready.set(templateOf(pod), pod.metadata.name);
+        this.#unready.set(revisionOf(pod), pod.metadata.name);
     }
     for (const pod of state.of<Pod>('pods').values()) this.observe(pod);
   }
@@ -82,7 +82,7 @@ export class Kubelets {
   }
 
   #findStartObstacle(pod: Pod): string | undefined {
-    const unready = this.#unready.get(templateOf(pod));
+    const unready = this.#unready.get(revisionOf(pod));
     if (unready) return `pod ${unready} is not ready now, so its replacements are assumed not to be`;
     const missing = requiredKeys(pod, 'ConfigMap').find((key) => !this.state.of('configmaps').has(key));
     if (missing) return `ConfigMap ${missing} does not exist`;

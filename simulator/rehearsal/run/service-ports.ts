@@ -78,6 +78,10 @@ export class ServicePorts {
     );
   }
 
+  hasEndpoint(service: Service, route: Route): boolean {
+    return this.selected(service, route).some((pod) => this.#serves(pod, route));
+  }
+
   /** Whether only the absence of any declared port lets the pod count as an endpoint. */
   isAssumed(pod: Pod, route: Route): boolean {
     const port = resolveTarget(pod, route);

@@ -1,9 +1,10 @@
 /** Summarizes how a workload's pods can affect the placement of other pods, apart from their requests. Pure. */
+import { GROUP_LABEL } from '../../../actors/scheduler/facts/pod-group.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { hostPortsOf } from '../../../schemas/kinds/pod/pod-requests.js';
 import { compileSelector, type LabelPredicate, type Labels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, PodSpec } from '../../../schemas/meta/object.js';
-import { templateOf } from '../model/templates.js';
+import { declaredPortsOf, templateOf } from '../model/templates.js';
 
 export interface Profile {
   readonly namespace: string;
@@ -12,6 +13,8 @@ export interface Profile {
   readonly selectors: readonly LabelPredicate[];
   readonly hasHostPorts: boolean;
   readonly hasClaims: boolean;
+  /** The pod groups that it belongs to, which are scheduled as a whole. */
+  readonly groups: readonly string[];
 }
 
 function selectorsOf({ affinity, topologySpreadConstraints = [] }: PodSpec): string[] {
@@ -21,6 +24,10 @@ function selectorsOf({ affinity, topologySpreadConstraints = [] }: PodSpec): str
   ]);
   return [...terms, ...topologySpreadConstraints].map(({ labelSelector }) => JSON.stringify(labelSelector ?? null));
 }
+
+/** In a template with hostNetwork, the ports have no hostPort yet. */
+const usesHostPorts = (pod: Pod): boolean =>
+  hostPortsOf(pod.spec).length > 0 || (!!pod.spec.hostNetwork && declaredPortsOf(pod).length > 0);
 
 /** Covers the pods, and those that the object's template would give. */
 export function profileOf(namespace: string, object: KubeObject | undefined, pods: readonly Pod[]): Profile {
@@ -32,12 +39,17 @@ export function profileOf(namespace: string, object: KubeObject | undefined, pod
     namespace,
     labels: [...labels.values()],
     selectors: [...selectors].map((text) => compileSelector(JSON.parse(text))),
-    hasHostPorts: all.some(({ spec }) => hostPortsOf(spec).length > 0),
+    hasHostPorts: all.some(usesHostPorts),
     hasClaims: !!object?.['spec']?.volumeClaimTemplates?.length || all.some((pod) => claimsOf(pod).length > 0),
+    groups: [...labels.values()].flatMap((it) => (it[GROUP_LABEL] ? `${namespace}/${it[GROUP_LABEL]}` : [])),
   };
 }
 
 export const selects = (a: Profile, b: Profile): boolean => a.selectors.some((matches) => b.labels.some(matches));
 
 export const interact = (a: Profile, b: Profile): boolean =>
-  (a.hasHostPorts && b.hasHostPorts) || (a.hasClaims && b.hasClaims) || selects(a, b) || selects(b, a);
+  (a.hasHostPorts && b.hasHostPorts) ||
+  (a.hasClaims && b.hasClaims) ||
+  a.groups.some((group) => b.groups.includes(group)) ||
+  selects(a, b) ||
+  selects(b, a);

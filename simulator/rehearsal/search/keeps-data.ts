@@ -2,6 +2,7 @@
 import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import type { Container, Pod } from '../../../schemas/meta/object.js';
+import { requiredNames } from '../model/cluster-copy.js';
 import type { Workload } from '../model/workloads.js';
 
 /** Databases, caches and brokers, which often run without a volume. */
@@ -21,7 +22,8 @@ function isServer({ image = '', ports = [] }: Container): boolean {
 
 function storesData(pod: Pod): boolean {
   const { containers, volumes = [] } = pod.spec;
-  return claimsOf(pod).length > 0 || volumes.some(({ hostPath, nfs }) => hostPath || nfs) || containers.some(isServer);
+  const hasInlineDisk = volumes.some(({ hostPath, nfs }) => hostPath || nfs) || requiredNames(pod, 'Volume').length > 0;
+  return claimsOf(pod).length > 0 || hasInlineDisk || containers.some(isServer);
 }
 
 export function keepsData({ kind, object, pods }: Workload): boolean {

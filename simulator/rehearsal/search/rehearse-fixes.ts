@@ -2,7 +2,7 @@
 import { findBudgets } from '../model/budgets.js';
 import { NO_REMARKS, type Search } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
-import { verdictOfEffect, type Weakness } from '../model/report.js';
+import { type Outcome, verdictOfEffect, type Weakness } from '../model/report.js';
 import { countWanted } from '../model/workloads.js';
 import type { Runner } from '../runner.js';
 import type { Proposal } from './advice.js';
@@ -21,6 +21,10 @@ interface Trial {
 const adviseRoom = (cause: string): Partial<Weakness> => ({
   fix: `add a node that it can use, in another zone if there are several. Without one, spreading it fails: ${cause}`,
 });
+
+/** A brief breach of a budget comes from the workload's strategy, and so with any of its rollouts. */
+const isHarmOfFix = ({ effect, budget }: Outcome): boolean =>
+  verdictOfEffect(effect) === 'harm' && !(effect === 'down' && budget);
 
 /** Returns the fixes by workload. They are applied together, so that the cluster must have room for all. */
 export async function rehearseFixes(
@@ -51,7 +55,7 @@ async function tryTogether(proposals: ReadonlyMap<string, Proposal>, search: Sea
   const step = { action: 'apply', title: 'Fixing', objects, writes: {}, keys: {}, ...NO_REMARKS } as const;
   const { scenario, states } = await runner.rehearse(step, runner.scopes.of(step));
   const survivors = states.map((state) => new Set(findSurvivors(state, search, [...proposals.keys()])));
-  const harmed = scenario.outcomes.filter(({ effect }) => verdictOfEffect(effect) === 'harm');
+  const harmed = scenario.outcomes.filter(isHarmOfFix);
   const failures = new Map<string, string>();
   for (const id of proposals.keys())
     if (!survivors.every((ids) => ids.has(id))) failures.set(id, 'its pods stay together');

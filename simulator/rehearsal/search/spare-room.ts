@@ -2,7 +2,7 @@
 import { amountsOf, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { Node, Pod } from '../../../schemas/meta/object.js';
-import { requiredKeys } from '../model/cluster-copy.js';
+import { objectsOf, requiredKeys } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { isPerNode, type Workload } from '../model/workloads.js';
 import { QUORUM_LABELS } from '../run/perform-step.js';
@@ -24,6 +24,20 @@ function isFreeToMove({ spec }: Pod): boolean {
     !rules.some((it) => it?.requiredDuringSchedulingIgnoredDuringExecution) &&
     topologySpreadConstraints.every(({ whenUnsatisfiable }) => whenUnsatisfiable === 'ScheduleAnyway') &&
     tolerating.every(({ tolerationSeconds }) => tolerationSeconds !== undefined)
+  );
+}
+
+/** Whether all that a new pod refers to still exists, and its namespace has no rule that may be newer than the pod. */
+function isAdmittedAgain(pod: Pod, state: ClusterState): boolean {
+  const { namespace } = pod.metadata;
+  const { serviceAccountName = 'default', priorityClassName, runtimeClassName } = pod.spec;
+  return (
+    requiredKeys(pod, 'ConfigMap').every((key) => state.of('configmaps').has(key)) &&
+    (serviceAccountName === 'default' || state.of('serviceaccounts').has(`${namespace}/${serviceAccountName}`)) &&
+    (!priorityClassName || state.of('priorityclasses.scheduling.k8s.io').has(priorityClassName)) &&
+    (!runtimeClassName || state.of('runtimeclasses.node.k8s.io').has(runtimeClassName)) &&
+    !state.of('namespaces').get(namespace!)?.metadata.labels?.['pod-security.kubernetes.io/enforce'] &&
+    !objectsOf(state.copy, 'limitranges').some(({ metadata }) => metadata.namespace === namespace)
   );
 }
 
@@ -92,7 +106,8 @@ export class SpareRoom {
       !profile.hasClaims &&
       !profile.hasHostPorts &&
       pods.every(isFreeToMove) &&
-      requiredKeys(pods[0]!, 'ConfigMap').every((key) => state.of('configmaps').has(key)) &&
+      profile.groups.length === 0 &&
+      isAdmittedAgain(pods[0]!, state) &&
       ![...state.workloads.all.values()].some(repels)
     );
   }

@@ -1,10 +1,14 @@
 /** `rehearse apply` judges each changed field. */
 import test from 'ava';
 import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step.js';
+import { describeField, findChangedFields } from '../../../cli/commands/chaos/rehearse/apply/changed-fields.js';
+import { findCustomChanges } from '../../../cli/commands/chaos/rehearse/apply/custom-changes.js';
+import { judgeCustomUpdate } from '../../../cli/commands/chaos/rehearse/apply/field-rules.js';
 import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
 import { deleteStep } from '../../../cli/commands/chaos/rehearse/steps.js';
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { RehearsalThread, type RehearsalRequest } from '../../../simulator/rehearsal/rehearsal-thread.js';
 import { anApp, anObject, type App, inShop, selectorOf } from '../../harness/fixtures/rehearsal-manifests.js';
 import { SettledCluster } from '../../harness/stage/settled-cluster.js';
@@ -194,4 +198,105 @@ test.serial('a field that Helm has set is removed if the manifest lacks it', asy
   Object.assign(metadata, { annotations: { other: 'kept' }, managedFields: [entry] });
   t.regex(await apply([config()], cluster), /no harm found\./);
   t.regex(await apply([config({ mod: 'a' })], cluster), /do harm.*has no key mode/);
+});
+
+test.serial("a field that Flux or a server-side apply has set is removed too, but no controller's", async (t) => {
+  const applyAfter = (manager: string, operation: string) => {
+    const cluster = aShop();
+    const entry = {
+      manager,
+      operation,
+      apiVersion: 'v1',
+      fieldsType: 'FieldsV1',
+      fieldsV1: { 'f:data': { 'f:mode': {} } },
+    };
+    Object.assign(cluster.objects.find(({ kind }) => kind === 'ConfigMap')!.metadata, {
+      annotations: {},
+      managedFields: [entry],
+    });
+    return apply([config({ mod: 'a' })], cluster);
+  };
+  t.regex(await applyAfter('helm-controller', 'Update'), /has no key mode/);
+  t.regex(await applyAfter('kubectl', 'Apply'), /has no key mode/);
+  t.regex(await applyAfter('injector', 'Apply'), /no harm found/);
+});
+
+test("a custom resource's removed fields and selectable labels are named", (t) => {
+  const aDatabase = (spec: object, labels = {}) =>
+    anObject('example.com/v1', 'Database', { ...inShop('db'), labels }, { spec });
+  const judge = (manifest: KubeObject, operation = 'Apply') => {
+    const live = aDatabase({ size: 1, backup: { image: 'a' }, users: [{ name: 'a', role: 'b' }] }, { release: 'a' });
+    const users = { 'k:{"name":"a"}': { '.': {}, 'f:name': {}, 'f:role': {} } };
+    const fieldsV1 = { 'f:spec': { 'f:size': {}, 'f:backup': { 'f:image': {} }, 'f:users': users } };
+    live.metadata.managedFields = [
+      { manager: 'helm', operation, apiVersion: live.apiVersion, fieldsType: 'FieldsV1', fieldsV1 },
+    ];
+    const { untried, doubts } = judgeCustomUpdate(manifest, findCustomChanges(manifest, live));
+    return `${untried.join(', ')}|${doubts.map(({ text }) => text).join()}`;
+  };
+  const whole = { size: 1, backup: { image: 'a' }, users: [{ name: 'a', role: 'b' }] };
+  t.is(judge(aDatabase(whole, { release: 'a', 'helm.sh/chart': 'db-2' })), '|');
+  t.is(judge(aDatabase(whole, { release: 'b' })), 'metadata.labels.release|');
+  t.regex(judge(aDatabase({ size: 1, users: [{ name: 'a' }] })), /^\|.*backup.image \(removed\), spec.users\[\].role/);
+  t.is(judge(aDatabase({ size: 1, users: whole.users }), 'Update'), 'spec.backup.image (removed, or a default)|');
+  t.notRegex(judge(aDatabase({ ...whole, backup: { image: 'hunter2' } })), /hunter2/);
+});
+
+test.serial('an accepted blind spot hides no harm, and its missing pods are trusted to come', async (t) => {
+  const tiny = { resources: { limits: { memory: '128m' } } };
+  const pod = { schedulingGates: [{ name: 'example.com/quota' }] };
+  t.regex(await apply([web({}, { pod })], aShop(), { accepted: ['gate'] }), /no harm found/);
+  t.regex(await apply([web(tiny, { pod })], aShop(), { accepted: ['gate'] }), /do harm/);
+  const cluster = aShop();
+  for (const { kind, metadata } of cluster.objects) if (kind === 'Node') metadata.labels![SITE_LABEL] = 'shop';
+  t.regex(await apply([web({}, { cpu: 9_000 })], cluster), /is unknown/);
+  t.regex(await apply([web({}, { cpu: 9_000 })], cluster, { accepted: ['site'] }), /rollout stuck.*Insufficient cpu/);
+});
+
+test.serial('a Secret is validated, and a key that running pods use is missed in its manifest', async (t) => {
+  const cluster = new SettledCluster(2);
+  cluster.run('web', [0], {
+    container: { env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'a', key: 'user' } } }] },
+  });
+  const applySecret = (rest: object) =>
+    apply([anObject('v1', 'Secret', inShop('a'), rest)], cluster, { accepted: ['secret'] });
+  t.regex(await applySecret({ stringData: { usr: 'x' } }), /is unknown.*\[secret-key.shop.a.user\]/);
+  t.regex(await applySecret({ stringData: { user: 'x' } }), /no harm found/);
+  t.regex(await applySecret({ type: 'kubernetes.io/tls' }), /no harm found/);
+  t.regex(await applySecret({ stringData: { user: 'x', 'a b': 'x' } }), /do harm.*Secret shop.a is refused/);
+});
+
+test.serial('a label that pods lose is harm or a doubt if anything selects it', async (t) => {
+  const applyWithout = (...others: KubeObject[]) => {
+    const cluster = aShop(...others);
+    const pods = cluster.objects.filter(({ kind }) => kind === 'Pod');
+    for (const { metadata } of pods) metadata.labels = { app: 'web', tier: 'a' };
+    pods[0]!.metadata.labels!['role'] = 'leader';
+    const deployment = withPodLabels(cluster.objects.find(({ kind }) => kind === 'Deployment')!, { tier: 'a' });
+    setLastApplied(deployment, withPodLabels(web(), { tier: 'a' }));
+    return apply([withPodLabels(web(), { tier: 'b' })], cluster);
+  };
+  const labelSelector = { matchLabels: { tier: 'a' } };
+  const hook = webhook('Ignore');
+  hook['webhooks'][0].objectSelector = labelSelector;
+  const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'a', labelSelector }] };
+  t.regex(await applyWithout(), /no harm found/);
+  t.regex(await applyWithout(service({}, { tier: 'a', role: 'leader' }, 'leader')), /service.leader +stays down/);
+  t.regex(await applyWithout(hook), /is unknown.*selects a label.*\[webhook.injector\]/);
+  t.regex(
+    await applyWithout(anApp('near', { replicas: 0, pod: { affinity: { podAffinity } } })),
+    /is unknown.*podAffinity of/,
+  );
+});
+
+test.serial("a controller's label and a new order of variables are named", async (t) => {
+  const proxied = service();
+  proxied.metadata.labels = { 'service.kubernetes.io/service-proxy-name': 'other' };
+  t.regex(await apply([proxied]), /Not tried.*service-proxy-name/);
+  const [a, b] = [
+    { name: 'A', value: '1' },
+    { name: 'B', value: '$(A)' },
+  ];
+  const fields = findChangedFields({ env: [a, b] }, { env: [b, { ...a, value: '2' }] });
+  t.deepEqual(fields.map(describeField), ['env', 'env[A].value']);
 });

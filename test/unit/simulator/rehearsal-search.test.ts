@@ -74,12 +74,13 @@ test.serial('a workload that keeps data is never told to add replicas, and findi
   cluster.run('files', [0], { pod: mounting('files') });
   cluster.run('cache', [0], { container: { image: 'example.com/library/redis:7' } });
   cluster.run('own-build', [0], { container: { ports: [{ containerPort: 5432 }] } });
+  cluster.run('disk', [0], { pod: { volumes: [{ name: 'a', csi: { driver: 'disk.example.com' } }] } });
   for (const name of ['web', 'api']) cluster.run(name, [1]);
   for (const object of aVolume('files', { hostPath: { path: '/a' } })) cluster.add(object);
   const report = await weakest(cluster);
   const { web, api, ...others } = fixesOf(report);
   for (const fix of [web, api]) t.regex(fix!, /run 2 replicas.*\(rehearsed\)/);
-  t.is(Object.values(others).filter((fix) => /own replication/.test(fix!) && !/replicas/.test(fix!)).length, 4);
+  t.is(Object.values(others).filter((fix) => /own replication/.test(fix!) && !/replicas/.test(fix!)).length, 5);
   t.is(textOf(report).match(/run 2 replicas/g)!.length, 1);
   t.regex(textOf(report), /^[^\n]*\n\n {2}shop.statefulset.set +Losing node n0: stays down/);
 });
@@ -162,4 +163,28 @@ test.serial('weakest, lose and drain agree on generated clusters', async (t) => 
       `seed ${seed}`,
     );
   }
+});
+
+test.serial("a rollout that breaches a budget names the strategy, and does not spoil a fix's rehearsal", async (t) => {
+  const cluster = new SettledCluster(3);
+  cluster.run('web', Array(8).fill(0));
+  cluster.add(aBudget('web', { minAvailable: 5 }));
+  const strategy = { rollingUpdate: { maxUnavailable: 4 } };
+  const upgrade = anApp('web', { replicas: 8, container: { image: 'app:2' }, spec: { strategy } });
+  t.regex(textOf(await ask(cluster, applyStep(cluster.source, [upgrade], 'It'))), /do harm.*lower its maxUnavailable/s);
+  cluster.objects.find(({ kind }) => kind === 'Deployment')!['spec'].strategy = strategy;
+  t.regex(fixesOf(await weakest(cluster))['web']!, /\(rehearsed\)/);
+});
+
+test.serial('a new template with hostNetwork meets the host ports of other workloads', async (t) => {
+  const cluster = new SettledCluster(1);
+  cluster.run('other', [0], { container: { ports: [{ containerPort: 80, hostPort: 80 }] } });
+  const added = anApp('web', { pod: { hostNetwork: true }, container: { ports: [{ containerPort: 80 }] } });
+  t.regex(textOf(await ask(cluster, applyStep(cluster.source, [added], 'It'))), /do harm.*free ports/s);
+});
+
+test.serial('weakest finds that a lost pod is not admitted again, although there is room', async (t) => {
+  const cluster = new SettledCluster(3);
+  cluster.run('web', [0, 1], { pod: { serviceAccountName: 'deleted' } });
+  t.regex(textOf(await weakest(cluster)), /web stays at 1 of 2/);
 });

@@ -5,7 +5,7 @@ import { SystemClock } from '../../../../runtime/process/clock.js';
 import { keyOfObject } from '../../../../schemas/meta/object.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
-import type { ClusterCopy, Question } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import { type ClusterCopy, type Question, ROUTING_TYPES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { covers } from '../../../../simulator/rehearsal/model/doubts.js';
 import type { Report } from '../../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
@@ -67,6 +67,9 @@ async function save(file: string, options: RehearseOptions): Promise<void> {
   checkOutputs([file], [options.kubeconfig]);
   const { copy } = await openSource(options, []);
   write(file, formatCopy(copy));
+  const unlisted = ROUTING_TYPES.filter((type) => !copy.objects[type]).join(', ');
+  if (unlisted)
+    stderr.line(`Warning: some changes will be unknown in this copy. Grant the permission to list ${unlisted}.`);
   if (copy.unreadable.length === 0) return;
   stderr.line(`Warning: the copy is incomplete. Grant the permission to list ${copy.unreadable.join(', ')}.`);
   process.exitCode = EXIT_CODES.unknown;

@@ -18,8 +18,17 @@ import { type Doubt, doubt } from '../../../../../simulator/rehearsal/model/doub
 import { templateOf } from '../../../../../simulator/rehearsal/model/templates.js';
 import { COPIED_FIELDS } from '../copied-fields.js';
 import { findInCopy, originalIdOf, type Source } from '../source.js';
-import { doubtOfObject, isHarmless, type Judgement, judgeCreation, judgeUpdate } from './field-rules.js';
-import { findCustomChanges, findUserChanges, mergeManifest, normalize, validateMerged } from './merge-manifest.js';
+import { findCustomChanges } from './custom-changes.js';
+import {
+  doubtOfObject,
+  isHarmless,
+  type Judgement,
+  judgeCreation,
+  judgeCustomUpdate,
+  judgeUpdate,
+  listImages,
+} from './field-rules.js';
+import { findUserChanges, mergeManifest, normalize, validateMerged, validateSecret } from './merge-manifest.js';
 import { type Change, examinePods, keysOf, listApiWarnings } from './pod-remarks.js';
 
 export function applyStep(source: Source, manifests: readonly ApiObject[], title: string): ObjectStep {
@@ -101,15 +110,16 @@ class StepBuilder {
   #addCustom(type: ResourceType, manifest: KubeObject, id: string): void {
     if (!this.source.originals.has(id)) return this.#doubtUncompared(manifest);
     const live = this.source.originals.get(id);
-    const fields = live && findCustomChanges(manifest, live);
-    if (fields?.length === 0) return;
-    const created = { untried: [], doubts: [doubtOfObject(manifest, 'it is new')] };
-    this.#record(type, manifest, !live, fields ? judgeUpdate(manifest, live, fields, false) : created);
+    if (!live)
+      return this.#record(type, manifest, true, { untried: [], doubts: [doubtOfObject(manifest, 'it is new')] });
+    const changes = findCustomChanges(manifest, live);
+    const judgement = judgeCustomUpdate(manifest, changes);
+    if (changes.changed.length + judgement.untried.length > 0) this.#record(type, manifest, false, judgement);
   }
 
   #addSecret(definition: KindDefinition, manifest: KubeObject): void {
     const key = keyOfObject(manifest);
-    mergeManifest(definition, manifest, undefined);
+    validateSecret(definition, manifest);
     this.#keys[`Secret ${key}`] = keysOf(manifest);
     this.#doubts.push(doubt('secret', key, `Secret ${key} is not compared, because a rehearsal reads no Secret`));
   }
@@ -150,7 +160,7 @@ class StepBuilder {
     if (next.kind === 'PodDisruptionBudget') return { untried: [], doubts: [] };
     if (templateOf(next) && next.kind !== 'CronJob')
       return {
-        untried: ['all settings (they cannot be compared)', ...judgeCreation(next).untried.slice(1)],
+        untried: ['all settings (they cannot be compared)', ...listImages(next)],
         doubts: [],
       };
     this.#doubtUncompared(next);

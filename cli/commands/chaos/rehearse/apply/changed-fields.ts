@@ -32,8 +32,12 @@ export function findChangedFields(before: unknown, after: unknown, path: readonl
   const own = (parts: Record<string, unknown>, name: string) => (Object.hasOwn(parts, name) ? parts[name] : undefined);
   const names = Object.keys({ ...old, ...next });
   const inner = names.flatMap((name) => findChangedFields(own(old, name), own(next, name), [...path, name]));
-  const isReordered = inner.length === 0 && Array.isArray(before) && Array.isArray(after);
-  return isReordered ? [{ path, value: after }] : inner;
+  return Array.isArray(before) && isReordered(old, next) ? [{ path, value: after }, ...inner] : inner;
+}
+
+function isReordered(before: object, after: object): boolean {
+  const sharedOf = (parts: object, other: object) => Object.keys(parts).filter((name) => Object.hasOwn(other, name));
+  return !deepEqual(sharedOf(before, after), sharedOf(after, before));
 }
 
 /** Whether the field is at or below one of the paths, in which `[]` stands for any item of a list. */
@@ -42,9 +46,10 @@ export function isWithin({ path }: ChangedField, prefixes: readonly string[]): b
   return prefixes.some((prefix) => text.startsWith(`.${prefix}.`) || text.startsWith(`.${prefix}[`));
 }
 
-/** Gives a value only for an image, because others may be secret. */
+/** Gives a value only for a container's image, because others may be secret. */
 export function describeField({ path, value }: ChangedField): string {
   const text = path.map((part, i) => (i === 0 || part.startsWith('[') ? part : `.${part}`)).join('');
   if (value === undefined) return `${text} (removed)`;
-  return path.at(-1) === 'image' && typeof value === 'string' ? `${text} (${value})` : text;
+  const isImage = path.at(-1) === 'image' && ['containers', 'initContainers'].includes(path.at(-3) ?? '');
+  return isImage && typeof value === 'string' ? `${text} (${value})` : text;
 }

@@ -7,6 +7,7 @@ import { idOf } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
 import { type Doubt, doubt } from '../../../../../simulator/rehearsal/model/doubts.js';
 import { containersOf, templateOf } from '../../../../../simulator/rehearsal/model/templates.js';
 import { type ChangedField, describeField, isWithin } from './changed-fields.js';
+import type { CustomChanges } from './custom-changes.js';
 
 export interface Judgement {
   readonly untried: readonly string[];
@@ -26,7 +27,13 @@ const DESCRIPTIVE_ANNOTATIONS = [
   'deployment.kubernetes.io/',
   'deprecated.daemonset.',
   'controller-gen.kubebuilder.io/',
+  'argocd.argoproj.io/tracking-id',
 ];
+/** The labels that only say what has installed an object. */
+const RELEASE_LABEL =
+  /^(helm\.sh\/|app\.kubernetes\.io\/(version|managed-by)$|chart$|heritage$|\w+\.toolkit\.fluxcd\.io\/)/;
+/** The labels that Kubernetes' or Troupe's own controllers may read. */
+const SYSTEM_LABEL = /^(?!app\.)([^/]*\.)?(kubernetes\.io|troupe\.dev)\//;
 
 const PLACEMENT = [
   'nodeName',
@@ -39,7 +46,7 @@ const PLACEMENT = [
 const REQUESTS = ['containers[].resources.requests', 'initContainers[].resources.requests'];
 const ROLLOUT =
   `replicas selector strategy updateStrategy minReadySeconds paused progressDeadlineSeconds revisionHistoryLimit
-  podManagementPolicy ordinals persistentVolumeClaimRetentionPolicy template.metadata.labels`.split(/\s+/);
+  podManagementPolicy ordinals template.metadata.labels`.split(/\s+/);
 const WORKLOAD_FIELDS = [
   ...ROLLOUT.map((name) => `spec.${name}`),
   ...[...PLACEMENT, ...REQUESTS].map((name) => `spec.template.spec.${name}`),
@@ -80,7 +87,7 @@ function isPlainLabel({ kind }: KubeObject, field: ChangedField): boolean {
     'spec.jobTemplate.metadata.labels',
     'spec.jobTemplate.spec.template.metadata.labels',
   ];
-  return isWithin(field, paths) && kind !== 'Node' && !isAggregation;
+  return isWithin(field, paths) && kind !== 'Node' && !isAggregation && !SYSTEM_LABEL.test(field.path.at(-1)!);
 }
 
 export const isHarmless = (object: KubeObject, field: ChangedField): boolean =>
@@ -104,28 +111,36 @@ const hasOnlyOptionalWebhooks = ({ webhooks }: KubeObject): boolean =>
 
 const isLocal = (object: KubeObject): boolean => LOCAL.includes(object.kind) || hasOnlyOptionalWebhooks(object);
 
+export const listImages = (object: KubeObject): string[] =>
+  containersOf(templateOf(object)).map(({ name, image }) => `containers[${name}].image (${image})`);
+
 export function judgeCreation(object: KubeObject): Judgement {
   if (HARMLESS_WHEN_NEW.includes(object.kind)) return HARMLESS;
   if (!isLocal(object)) return { untried: [], doubts: [doubtOfObject(object, 'it is new')] };
-  const images = containersOf(templateOf(object)).map(({ name, image }) => `containers[${name}].image (${image})`);
-  return { untried: ['all settings (it is new)', ...images], doubts: [] };
+  return { untried: ['all settings (it is new)', ...listImages(object)], doubts: [] };
 }
 
-/** `isBuiltIn` is false for a custom resource, whatever its kind is called. */
-export function judgeUpdate(
-  object: KubeObject,
-  old: KubeObject,
-  fields: readonly ChangedField[],
-  isBuiltIn = true,
-): Judgement {
-  const simulated = (isBuiltIn && SIMULATED[object.kind]) || [];
-  const open = fields.filter((field) => !isHarmless(object, field) && !isWithin(field, simulated));
+export function judgeUpdate(object: KubeObject, old: KubeObject, fields: readonly ChangedField[]): Judgement {
+  const open = fields.filter((field) => !isHarmless(object, field) && !isWithin(field, SIMULATED[object.kind] ?? []));
   if (open.length === 0) return HARMLESS;
   const names = [...new Set(open.map((field) => nameOf(object, field)))];
   const isOwned = open.some((field) => isWithin(field, ['metadata.ownerReferences']));
-  if (isBuiltIn && isLocal(object) && !isOwned && !dropsServedVersion(object, old))
-    return { untried: names, doubts: [] };
+  if (isLocal(object) && !isOwned && !dropsServedVersion(object, old)) return { untried: names, doubts: [] };
   return { untried: [], doubts: [doubtOfObject(object, `changed: ${names.join(', ')}`)] };
+}
+
+/** Operators select their custom resources by labels, in ways that are not known here. */
+export function judgeCustomUpdate(object: KubeObject, { changed, absent }: CustomChanges): Judgement {
+  const isLabel = (field: ChangedField): boolean => isWithin(field, ['metadata.labels']);
+  const matters = (field: ChangedField): boolean =>
+    !isDescriptive(field) && !(isLabel(field) && RELEASE_LABEL.test(field.path.at(-1)!));
+  const { true: labels = [], false: others = [] } = Object.groupBy(changed.filter(matters), (it) => `${isLabel(it)}`);
+  const untried = [
+    ...labels.map(describeField),
+    ...absent.filter(matters).map((field) => `${describeField({ ...field, value: true })} (removed, or a default)`),
+  ];
+  const names = [...new Set(others.map(describeField))];
+  return { untried, doubts: names.length > 0 ? [doubtOfObject(object, `changed: ${names.join(', ')}`)] : [] };
 }
 
 function dropsServedVersion(object: KubeObject, old: KubeObject): boolean {

@@ -3,7 +3,7 @@ import type { ApiObject } from '../../../../../client/session.js';
 import { difference, EMPTY, type FieldSet, setOfPath, union } from '../../../../../schemas/apply/field-set.js';
 import { valuesOf } from '../../../../../schemas/apply/kind-fields.js';
 import { lastApplied } from '../../../../../schemas/apply/last-applied.js';
-import { readClientManagedFields } from '../../../../../schemas/apply/managed-fields.js';
+import { type ManagedEntry, readClientManagedFields } from '../../../../../schemas/apply/managed-fields.js';
 import { merged } from '../../../../../schemas/apply/merge.js';
 import { ownFieldsOf } from '../../../../../schemas/apply/own-fields.js';
 import { withoutFields } from '../../../../../schemas/apply/remove-fields.js';
@@ -12,7 +12,6 @@ import { json } from '../../../../../schemas/encoding/media-types.js';
 import { BadRequestError, InvalidError } from '../../../../../schemas/errors.js';
 import type { KindDefinition } from '../../../../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
-import { isJsonObject } from '../../../../../schemas/patch/json-value.js';
 import { isStoredType } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
 import { fieldsToPrune } from '../../../k/pruned-fields.js';
 import { COPIED_FIELDS } from '../copied-fields.js';
@@ -26,6 +25,9 @@ const SERVER_FIELDS = [
   'metadata.annotations.kubectl.kubernetes.io/last-applied-configuration',
   ...['creationTimestamp', 'generation', 'managedFields', 'resourceVersion', 'uid'].map((name) => `metadata.${name}`),
 ];
+/** The field managers of Helm and Flux, and those of server-side apply with kubectl, Flux and Argo CD. */
+const HELM_MANAGERS = ['helm', 'helm-controller'];
+const APPLIERS = ['kubectl', 'kustomize-controller', 'argocd-controller'];
 /** Helm owns these maps because of the entries that it adds, but others have entries in them too. */
 const SHARED_MAPS = ['f:labels', 'f:annotations'].map((name) => setOfPath('f:metadata', name)).reduce(union);
 
@@ -39,17 +41,22 @@ export function normalize(definition: KindDefinition, live: KubeObject, { apiVer
   return object;
 }
 
-export const findUserChanges = (before: object, after: object): ChangedField[] =>
-  findChangedFields(before, after).filter((field) => !isWithin(field, SERVER_FIELDS));
+export const isUserField = (field: ChangedField): boolean => !isWithin(field, SERVER_FIELDS);
 
-/** An upgrade with Helm removes the fields that Helm has set and the new chart lacks. */
-function droppedByHelm(definition: KindDefinition, live: KubeObject, manifest: ApiObject): FieldSet {
+export const findUserChanges = (before: object, after: object): ChangedField[] =>
+  findChangedFields(before, after).filter(isUserField);
+
+/** Returns the entries of the tools that remove a field which they have set once their manifest lacks it. */
+export function findInstallers(live: KubeObject): ManagedEntry[] {
   const { managedFields } = live.metadata;
-  if (lastApplied(live) || !Array.isArray(managedFields)) return EMPTY;
-  const entries = readClientManagedFields(managedFields) ?? [];
-  const owned = entries
-    .filter(({ manager, subresource }) => manager === 'helm' && !subresource)
-    .map(({ fields }) => fields);
+  if (lastApplied(live) || !Array.isArray(managedFields)) return [];
+  const isInstaller = ({ manager, operation, subresource }: ManagedEntry): boolean =>
+    !subresource && (HELM_MANAGERS.includes(manager) || (operation === 'Apply' && APPLIERS.includes(manager)));
+  return (readClientManagedFields(managedFields) ?? []).filter(isInstaller);
+}
+
+function droppedByInstallers(definition: KindDefinition, live: KubeObject, manifest: ApiObject): FieldSet {
+  const owned = findInstallers(live).map(({ fields }) => fields);
   return difference(owned.reduce(union, EMPTY), union(ownFieldsOf(manifest, valuesOf(definition)), SHARED_MAPS));
 }
 
@@ -65,7 +72,7 @@ export function mergeManifest(
       if (object.metadata[field] && live.metadata[field] && object.metadata[field] !== live.metadata[field])
         throw new BadRequestError(`its metadata.${field} is out of date; remove it from the manifest`);
     const [{ dropped, excluded }, values] = [fieldsToPrune(live, manifest, definition), valuesOf(definition)];
-    const removed = union(union(dropped, excluded), droppedByHelm(definition, live, manifest));
+    const removed = union(union(dropped, excluded), droppedByInstallers(definition, live, manifest));
     object = decode(definition, merged<ApiObject>(withoutFields(live, removed, values), manifest, values), 'Ignore');
   }
   definition.applyDefaults(object);
@@ -91,17 +98,9 @@ export function validateMerged(definition: KindDefinition, object: KubeObject, o
   if (errors.length > 0) throw new InvalidError({ ...definition, name: object.metadata.name }, errors);
 }
 
-/** Returns the parts of `live` that `wanted` has too, without the defaults that the server has added. */
-function project(live: unknown, wanted: unknown): unknown {
-  if (Array.isArray(live) && Array.isArray(wanted) && live.length === wanted.length)
-    return live.map((item, i) => project(item, wanted[i]));
-  if (!isJsonObject(live) || !isJsonObject(wanted)) return live;
-  const shared = Object.keys(wanted).filter((name) => wanted[name] === null || Object.hasOwn(live, name));
-  return Object.fromEntries(shared.map((name) => [name, project(live[name] ?? null, wanted[name])]));
-}
-
-/** A custom resource has no schema here, so the manifest is compared with the live object and the last manifest. */
-export function findCustomChanges(manifest: ApiObject, live: KubeObject): ChangedField[] {
-  const removed = findUserChanges(lastApplied(live) ?? manifest, manifest).filter(({ value }) => value === undefined);
-  return [...findUserChanges(project(live, manifest) as object, manifest), ...removed];
+/** Throws a StatusError. The live Secret may have the keys that its type requires. */
+export function validateSecret(definition: KindDefinition, manifest: ApiObject): void {
+  const secret = mergeManifest(definition, manifest, undefined);
+  const errors = definition.validate(secret).filter(({ reason }) => reason !== 'FieldValueRequired');
+  if (errors.length > 0) throw new InvalidError({ ...definition, name: secret.metadata.name }, errors);
 }
