@@ -8,7 +8,7 @@ import type { Dependent } from './dependent-writes.js';
 import { kindOfOwner } from './owner-states.js';
 
 const DELETED_MAX = 10_000;
-/** By then the dependents of a deleted object have been collected. */
+/** All are forgotten together. A dependent that is collected just afterwards only costs a search. */
 const FORGET_EVERY_MS = 300_000;
 
 export class MisplacedOwners {
