@@ -7,7 +7,7 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { appArmorOf } from '../pod/container-spec.js';
 import type { PodVerdict } from '../pod/pod-status.js';
 import { type Pressure, findPressureRejection } from './pressure.js';
-import { sysctlName } from '../pod/sysctl-name.js';
+import { sysctlName } from '../../schemas/kinds/pod/sysctl-name.js';
 
 const OS_LABEL = 'kubernetes.io/os';
 

@@ -23,7 +23,7 @@ import { optionsOf } from './pod-options.js';
 import { resourcesText } from './resizing.js';
 import { runtimeLabels } from './runtime-labels.js';
 import { seLinuxOptionsOf } from './selinux-labels.js';
-import { sysctlName } from './sysctl-name.js';
+import { sysctlName } from '../../schemas/kinds/pod/sysctl-name.js';
 import { agentLimits } from '../agent-limits.js';
 import { SizeBudget } from '../size-budget.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';

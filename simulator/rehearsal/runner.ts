@@ -65,7 +65,7 @@ export class Runner {
     );
     const problems = results.flatMap(({ run }) => [
       ...run.problems,
-      ...(step.action === 'apply' ? findLatentFailures(run, step) : []),
+      ...('objects' in step ? findLatentFailures(run, step) : []),
     ]);
     const nodes = 'nodes' in step ? step.nodes : [];
     const scenario = {

@@ -1,9 +1,18 @@
 /** The fields to remove from a live object when a manifest is applied. */
 import { changesBetween } from '../../../schemas/apply/changes.js';
-import { EMPTY, type FieldSet, fieldSet, LEAF, union } from '../../../schemas/apply/field-set.js';
+import {
+  difference,
+  EMPTY,
+  type FieldSet,
+  fieldSet,
+  intersection,
+  LEAF,
+  union,
+} from '../../../schemas/apply/field-set.js';
 import { valuesOf } from '../../../schemas/apply/kind-fields.js';
 import { lastApplied } from '../../../schemas/apply/last-applied.js';
 import { merged } from '../../../schemas/apply/merge.js';
+import { ownFieldsOf } from '../../../schemas/apply/own-fields.js';
 import { isFields, childrenOf } from '../../../schemas/apply/values.js';
 import { UNKNOWN_VALUE } from '../../../schemas/custom/ownership.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
@@ -27,9 +36,14 @@ export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: Kind
     return { dropped: union(changed, removed), excluded: EMPTY };
   }
   const values = valuesOf(definition);
-  const { removed } = last ? changesBetween(last, next, values) : noChanges;
   const excluded = excludedFrom(live, next, values, patchSchemaOf(definition.schema), false);
-  return { dropped: removed, excluded: excluded ?? EMPTY };
+  return { dropped: last ? droppedBetween(last, next, values) : EMPTY, excluded: excluded ?? EMPTY };
+}
+
+/** A field that Go always encodes, such as `targetPort`, counts as changed and not as removed when it is left out. */
+function droppedBetween(last: object, next: object, values: ValueSchema): FieldSet {
+  const { changed, removed } = changesBetween(last, next, values);
+  return union(removed, difference(intersection(changed, ownFieldsOf(last, values)), ownFieldsOf(next, values)));
 }
 
 const noChanges = { changed: EMPTY, removed: EMPTY };

@@ -98,7 +98,7 @@ export class Gaps {
 
   #doubtSecret(key: string): Doubt | undefined {
     if (this.#existing.has(key) || `Secret ${key}` in this.#keys) return undefined;
-    return doubt('secret', key, `Secret ${key} may not exist`);
+    return doubt('secret-name', key, `Secret ${key} may not exist`);
   }
 
   /** Kubelets knows whether a ConfigMap that was read has the key. */
@@ -107,7 +107,7 @@ export class Gaps {
     if (this.#existing.has(entryText(entry)) || known?.includes(entry.key)) return undefined;
     const text = `${entryText(entry)} may not exist`;
     if (kind === 'ConfigMap') return known ? undefined : doubt('uncompared', idOfConfigMap(key), text);
-    return known ? doubtOfSecretKey(entry) : doubt('secret', key, text);
+    return known ? doubtOfSecretKey(entry) : doubt('secret-key', `${key}/${entry.key}`, text);
   }
 
   /** Whether a ready pod has other containers or requests than its template. */

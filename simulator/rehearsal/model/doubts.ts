@@ -3,7 +3,11 @@
 /** The first part of each name. Users' pipelines contain these, so none may be renamed. */
 export const DOUBT_KINDS = [
   'secret',
+  'secret-name',
   'secret-key',
+  'release',
+  'conflict',
+  'sysctl',
   'webhook',
   'object',
   'uncompared',

@@ -30,7 +30,9 @@ export async function performStep(run: Run, step: Step): Promise<void> {
   await (step.action === 'apply' ? apply : remove)(run, step.objects);
   for (const [key, { metadata }] of run.initial.of('persistentvolumeclaims')) {
     const isEphemeral = metadata.ownerReferences?.[0]?.kind === 'Pod';
-    if (!isEphemeral && run.state.of('persistentvolumeclaims').get(key)?.metadata.uid !== metadata.uid)
+    const namespace = run.initial.of('namespaces').get(metadata.namespace!)?.metadata;
+    const wasGoing = !!metadata.deletionTimestamp || !!namespace?.deletionTimestamp;
+    if (!isEphemeral && !wasGoing && run.state.of('persistentvolumeclaims').get(key)?.metadata.uid !== metadata.uid)
       run.problems.push(`claim ${key} is deleted, and its data may be too`);
   }
 }

@@ -213,7 +213,7 @@ test.serial('a custom resource is compared without its defaults, and an unserved
 test.serial('a type that may not be listed is named, and makes the result unknown', async (t) => {
   const [api, where] = [rawApi(troupe.kubeconfig), `/apis/${RBAC}/clusterroles/rehearsal`];
   await api('PUT', where, JSON.stringify((await api('GET', where)).body).replaceAll('"limitranges",', ''));
-  const partial = await asReader('delete', '-n', 'shop', 'configmap/settings');
+  const partial = await asReader('delete', '-n', 'shop', 'serviceaccount/default');
   t.is(partial.code, 2);
   t.regex(partial.stdout, /could not be listed: limitranges/);
   await api('DELETE', where);

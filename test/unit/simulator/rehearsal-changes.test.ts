@@ -10,7 +10,7 @@ import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { RehearsalThread, type RehearsalRequest } from '../../../simulator/rehearsal/rehearsal-thread.js';
-import { anApp, anObject, type App, inShop, selectorOf } from '../../harness/fixtures/rehearsal-manifests.js';
+import { anApp, anObject, type App, aVolume, inShop, selectorOf } from '../../harness/fixtures/rehearsal-manifests.js';
 import { SettledCluster } from '../../harness/stage/settled-cluster.js';
 
 const thread = new RehearsalThread(new URL('../../../bundle/rehearsal-worker.js', import.meta.url));
@@ -299,4 +299,69 @@ test.serial("a controller's label and a new order of variables are named", async
   ];
   const fields = findChangedFields({ env: [a, b] }, { env: [b, { ...a, value: '2' }] });
   t.deepEqual(fields.map(describeField), ['env', 'env[A].value']);
+});
+
+test.serial("a field that is left out gets its default, and others' annotations stay", async (t) => {
+  t.regex(await apply([service({ targetPort: undefined })]), /stays down.*targetPort 80.TCP/);
+  t.regex(await apply([web({ livenessProbe: { httpGet: {} as never } })]), /is refused.*port/);
+  const cluster = aShop();
+  const live = cluster.objects.find(({ kind }) => kind === 'Service')!;
+  live.metadata.annotations = { other: 'kept' };
+  Object.assign(live, setLastApplied(live, { ...service(), metadata: { ...inShop('web'), annotations: {} } }));
+  t.regex(await apply([service()], cluster, { isStrict: true }), /no harm found\./);
+});
+
+test.serial('what nodes may refuse, and a mistyped Secret, are not safe with the Secrets accepted', async (t) => {
+  const applyWeb = (object: KubeObject) => apply([object], aShop(), { accepted: ['secret'] });
+  const twins = web();
+  twins['spec'].template.spec.containers.push({ name: 'proxy', image: 'proxy', ports: [{ containerPort: 8080 }] });
+  const sysctls = [{ name: 'net.core.somaxconn', value: '1' }];
+  const resources = { requests: { 'ephemeral-storage': '0' }, limits: { 'ephemeral-storage': '100m' } };
+  t.regex(await applyWeb(web({ resources })), /do harm.*is evicted/);
+  t.regex(await applyWeb(twins), /is unknown.*two containers/);
+  t.regex(await applyWeb(web({}, { pod: { securityContext: { sysctls } } })), /is unknown.*\[sysctl.net.core/);
+  t.regex(await applyWeb(web({ envFrom: [{ secretRef: { name: 'lgoin' } }] })), /is unknown.*\[secret-name.shop.lgoin/);
+  t.regex(await applyWeb(config({ mode: 'a'.repeat(300_000) })), /too large for `kubectl apply`/);
+});
+
+test.serial('what a Helm upgrade would delete or refuse is a doubt', async (t) => {
+  const cluster = aShop();
+  const release = { 'meta.helm.sh/release-name': 'web', 'meta.helm.sh/release-namespace': 'shop' };
+  const [liveConfig, liveService] = ['ConfigMap', 'Service'].map(
+    (it) => cluster.objects.find(({ kind }) => kind === it)!,
+  );
+  for (const { metadata } of [liveConfig!, liveService!]) metadata.annotations = { ...release };
+  t.regex(await apply([config(), service()], cluster), /no harm found\./);
+  t.regex(await apply([config()], cluster), /is unknown.*would delete.*: shop.service.web \[release.shop.web\]/);
+  t.regex(await apply([config(), service(), account()], cluster), /is unknown.*would refuse.*serviceaccount.web/);
+  liveService!.metadata.annotations!['helm.sh/resource-policy'] = 'keep';
+  const entry = (manager: string, operation: string, fieldsV1: object) => ({
+    manager,
+    operation,
+    apiVersion: 'v1',
+    fieldsType: 'FieldsV1',
+    fieldsV1,
+  });
+  liveConfig!.metadata.managedFields = [
+    entry('helm', 'Apply', { 'f:data': { 'f:other': {} } }),
+    entry('kubectl-edit', 'Update', { 'f:data': { 'f:mode': {} } }),
+  ];
+  t.regex(await apply([config({ mode: 'a', other: 'b' })], cluster), /no harm found/);
+  t.regex(await apply([config({ mode: 'b' })], cluster), /is unknown.*--force-conflicts, because kubectl-edit/);
+});
+
+test.serial("a deleted ConfigMap that pods need is harm, and another's deletion of a claim is not", async (t) => {
+  const [volume, claim] = aVolume('old', { hostPath: { path: '/a' } });
+  Object.assign(claim!.metadata, {
+    deletionTimestamp: '2031-05-01T23:00:00Z',
+    finalizers: ['kubernetes.io/pvc-protection'],
+  });
+  const cluster = aShop(volume!, claim!);
+  t.regex(await apply([config({ mode: 'b' })], cluster), /no harm found/);
+  const { source } = cluster;
+  const question = deleteStep(source, ['cm/web']);
+  const { scenarios } = await thread.rehearse({ copy: source.copy, question, seed: 1, accepted: ['object'] });
+  t.deepEqual(scenarios[0]!.problems, [
+    'the next pod of shop/deployment/web will not work: ConfigMap shop/web does not exist',
+  ]);
 });

@@ -9,8 +9,9 @@ export type Shape = true | 'template' | { readonly [field: string]: Shape };
 const keep = (names: string): Record<string, Shape> =>
   Object.fromEntries(names.split(/\s+/).map((name) => [name, true]));
 
-/** Those that controllers and the scheduler read. */
-const annotations = keep(`${ENFORCED.annotation} kubernetes.io/config.mirror controller.kubernetes.io/pod-deletion-cost
+/** Those that controllers and the scheduler read, and those that say what Helm would delete. */
+const annotations = keep(`meta.helm.sh/release-name meta.helm.sh/release-namespace helm.sh/resource-policy
+  ${ENFORCED.annotation} kubernetes.io/config.mirror controller.kubernetes.io/pod-deletion-cost
   deployment.kubernetes.io/revision deployment.kubernetes.io/desired-replicas deployment.kubernetes.io/max-replicas
   deprecated.daemonset.template.generation batch.kubernetes.io/job-completion-index
   batch.kubernetes.io/job-index-failure-count pv.kubernetes.io/bind-completed pv.kubernetes.io/bound-by-controller

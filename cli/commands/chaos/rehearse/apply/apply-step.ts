@@ -14,7 +14,7 @@ import {
   type Warning,
   type Write,
 } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
-import { type Doubt, doubt } from '../../../../../simulator/rehearsal/model/doubts.js';
+import { type Doubt, doubt, present } from '../../../../../simulator/rehearsal/model/doubts.js';
 import { templateOf } from '../../../../../simulator/rehearsal/model/templates.js';
 import { COPIED_FIELDS } from '../copied-fields.js';
 import { findInCopy, originalIdOf, type Source } from '../source.js';
@@ -28,6 +28,7 @@ import {
   judgeUpdate,
   listImages,
 } from './field-rules.js';
+import { findConflicts, findReleaseDoubts } from './helm-upgrade.js';
 import { findUserChanges, mergeManifest, normalize, validateMerged, validateSecret } from './merge-manifest.js';
 import { type Change, examinePods, keysOf, listApiWarnings } from './pod-remarks.js';
 
@@ -46,6 +47,7 @@ class StepBuilder {
   readonly #problems: string[] = [];
   readonly #doubts: Doubt[] = [];
   readonly #untried: Untried[] = [];
+  /** The IDs of the originals that the manifests name. */
   readonly #seen = new Set<string>();
 
   constructor(
@@ -92,6 +94,8 @@ class StepBuilder {
       const texts = [...listApiWarnings(change, this.source.copy.isTroupe), ...pods.warnings];
       warnings.push(...texts.map((text) => ({ object: idOf(next), text })));
     }
+    const existing = present([...this.#seen].map((id) => this.source.originals.get(id)));
+    this.#doubts.push(...findReleaseDoubts(existing, this.source.copy));
     const remarks = { problems: this.#problems, doubts: this.#doubts, untried: this.#untried, warnings };
     return { action: 'apply', title, objects, writes: this.#writes, keys: this.#keys, ...remarks };
   }
@@ -149,7 +153,9 @@ class StepBuilder {
         doubt('unreadable', 'services', 'the copy has no Services, so their endpoints are not simulated'),
       );
     this.#record(definition, next, isNew, judgement);
-    this.#changes.push({ definition, next, old, fields });
+    const change = { definition, next, old, fields };
+    this.#changes.push(change);
+    this.#doubts.push(...findConflicts(change, manifest));
   }
 
   /** A run still shows what a workload or a budget does. */

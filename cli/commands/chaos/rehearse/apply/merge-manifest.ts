@@ -60,6 +60,12 @@ function droppedByInstallers(definition: KindDefinition, live: KubeObject, manif
   return difference(owned.reduce(union, EMPTY), union(ownFieldsOf(manifest, valuesOf(definition)), SHARED_MAPS));
 }
 
+/** kubectl adds an annotation to each manifest, so it never removes those of others. */
+const asSent = (manifest: ApiObject): ApiObject => ({
+  ...manifest,
+  metadata: { ...manifest.metadata, annotations: manifest.metadata.annotations ?? {} },
+});
+
 /** Throws a StatusError for an unknown field, a wrong type or an outdated manifest. */
 export function mergeManifest(
   definition: KindDefinition,
@@ -71,7 +77,7 @@ export function mergeManifest(
     for (const field of ['uid', 'resourceVersion'] as const)
       if (object.metadata[field] && live.metadata[field] && object.metadata[field] !== live.metadata[field])
         throw new BadRequestError(`its metadata.${field} is out of date; remove it from the manifest`);
-    const [{ dropped, excluded }, values] = [fieldsToPrune(live, manifest, definition), valuesOf(definition)];
+    const [{ dropped, excluded }, values] = [fieldsToPrune(live, asSent(manifest), definition), valuesOf(definition)];
     const removed = union(union(dropped, excluded), droppedByInstallers(definition, live, manifest));
     object = decode(definition, merged<ApiObject>(withoutFields(live, removed, values), manifest, values), 'Ignore');
   }

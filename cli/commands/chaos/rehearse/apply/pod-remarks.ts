@@ -1,4 +1,5 @@
 /** What a changed object's whole manifest says about its pods, and what the API would warn of. */
+import { lastApplied, setLastApplied } from '../../../../../schemas/apply/last-applied.js';
 import type { KindDefinition } from '../../../../../schemas/kinds/kind.js';
 import { referencedConfig } from '../../../../../schemas/kinds/pod/pod-config-references.js';
 import { findUnsupportedFields } from '../../../../../schemas/kinds/pod/pod-unsupported-fields.js';
@@ -56,9 +57,15 @@ export function examinePods(
   return { ...remarks, problems: failure ? [`the next pod of ${idOf(next)} will not work: ${failure.cause}`] : [] };
 }
 
+function fitsLastApplied({ status: _, metadata: { name }, ...content }: KubeObject): boolean {
+  const object = { ...content, metadata: { name } } as KubeObject;
+  return lastApplied(setLastApplied(object, object)) !== undefined;
+}
+
 /** Leaves out the warnings about what Troupe's nodes lack, if the cluster is another. */
 export function listApiWarnings({ definition, next, fields }: Change, isTroupe: boolean): string[] {
   if (fields?.every((field) => isHarmless(next, field))) return [];
   const ofTroupe = isTroupe ? [] : findUnsupportedFields(templateOf(next)).map(({ message }) => message);
-  return (definition.warningsOf?.(next) ?? []).filter((text) => !ofTroupe.some((message) => text.endsWith(message)));
+  const ofApi = (definition.warningsOf?.(next) ?? []).filter((text) => !ofTroupe.some((it) => text.endsWith(it)));
+  return fitsLastApplied(next) ? ofApi : [...ofApi, 'it is too large for `kubectl apply` without --server-side'];
 }

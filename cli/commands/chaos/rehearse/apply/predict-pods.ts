@@ -1,6 +1,8 @@
 /** Predicts from a whole pod template, and the one that runs now, whether its pods start and where they listen. Pure. */
 import type { IProbe } from '../../../../../schemas/api/core-v1.js';
 import { validateImageReference } from '../../../../../schemas/kinds/pod/image-reference.js';
+import { SAFE_SYSCTLS } from '../../../../../schemas/kinds/pod/safe-sysctls.js';
+import { sysctlName } from '../../../../../schemas/kinds/pod/sysctl-name.js';
 import { deepEqual } from '../../../../../schemas/meta/deep-equal.js';
 import type { Container, PodTemplateSpec } from '../../../../../schemas/meta/object.js';
 import { valueOf } from '../../../../../schemas/meta/quantity.js';
@@ -14,6 +16,8 @@ import {
 
 /** Docker refuses a lower limit, and runc itself needs nearly as much. */
 const MEMORY_BYTES_MIN = 6 * 2 ** 20;
+/** A container's first file or line of log takes one block. */
+const STORAGE_BYTES_MIN = 4_096;
 const PROBES = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;
 /** The fields of a container that can decide where it listens. */
 const PROGRAM = ['name', 'image', 'command', 'args', 'env', 'envFrom', 'volumeMounts'] as const;
@@ -70,14 +74,39 @@ function runsSameProgram({ next, old, isConfigChanged }: TemplateChange): boolea
   return !!old && !isConfigChanged && deepEqual(programOf(next), programOf(old));
 }
 
+function findNewLimitBelow(
+  min: number,
+  resource: string,
+  { name, resources }: Container,
+  old: PodTemplateSpec | undefined,
+): string | undefined {
+  const limit = resources?.limits?.[resource];
+  const isNew = limit !== containersOf(old).find((it) => it.name === name)?.resources?.limits?.[resource];
+  return limit !== undefined && isNew && valueOf(limit) > 0 && valueOf(limit) < min ? `${limit}` : undefined;
+}
+
+/** Only one of the containers of a pod can listen on such a port. */
+function listSharedPorts(template: PodTemplateSpec | undefined): string[] {
+  const ports = (template?.spec?.containers ?? []).flatMap((container) => [
+    ...new Set(declaredPortsOf({ spec: { containers: [container] } })),
+  ]);
+  return [...new Set(ports.filter((port, i) => ports.indexOf(port) < i))];
+}
+
+/** A node refuses the pod, unless it is configured to allow them. */
+const listUnsafeSysctls = (template: PodTemplateSpec | undefined): string[] =>
+  (template?.spec?.securityContext?.sysctls ?? [])
+    .map(({ name }) => sysctlName(name))
+    .filter((it) => !SAFE_SYSCTLS.has(it));
+
 function findStartFailure(container: Container, { next, old }: TemplateChange): string | undefined {
-  const { name, image = '', resources, securityContext } = container;
+  const { name, image = '', securityContext } = container;
   const imageError = validateImageReference(image);
   if (imageError) return `the image ${image} of container ${name} has an ${imageError}`;
-  const memory = resources?.limits?.['memory'];
-  const memoryNow = containersOf(old).find((it) => it.name === name)?.resources?.limits?.['memory'];
-  if (memory !== undefined && memory !== memoryNow && valueOf(memory) > 0 && valueOf(memory) < MEMORY_BYTES_MIN)
-    return `container ${name} cannot start with the memory limit ${memory}, which is below 6Mi`;
+  const memory = findNewLimitBelow(MEMORY_BYTES_MIN, 'memory', container, old);
+  if (memory) return `container ${name} cannot start with the memory limit ${memory}, which is below 6Mi`;
+  const storage = findNewLimitBelow(STORAGE_BYTES_MIN, 'ephemeral-storage', container, old);
+  if (storage) return `container ${name} is evicted for its ephemeral-storage limit ${storage}, which is below 4Ki`;
   const { runAsNonRoot, runAsUser } = { ...next.spec?.securityContext, ...securityContext };
   return runAsNonRoot && runAsUser === 0 ? `container ${name} has both runAsNonRoot and runAsUser 0` : undefined;
 }
@@ -129,7 +158,12 @@ export function predictPods(change: TemplateChange): PodForecast {
   const failing = probes.fails?.find(({ type }) => type !== 'livenessProbe') ?? probes.fails?.[0];
   const failure = cause ? { cause, isReadyAtFirst: false } : failing && failureOfProbe(failing);
   const undeclared = (probe: Probe): string => `${describeProbe(probe)}, which it does not declare`;
+  const added = (list: typeof listSharedPorts): string[] => list(next).filter((it) => !list(change.old).includes(it));
   const doubts = [
+    ...added(listSharedPorts).map((port) => doubt('port', id, `two containers of ${id} declare the port ${port}`)),
+    ...added(listUnsafeSysctls).map((name) =>
+      doubt('sysctl', name, `the nodes may not allow the sysctl ${name} of ${id}`),
+    ),
     ...(probes.doubtful ?? []).map((probe) => doubt('probe', id, `in ${id}, ${undeclared(probe)}`)),
     ...renumbered.map((port) => doubt('port', id, `${id} declares the new port ${port}, but runs the same program`)),
   ];

@@ -69,6 +69,17 @@ test('a field removed from the manifest is transferred to the applier, and other
   );
 });
 
+test('a field that Go always encodes is transferred too when the manifest leaves it out', (t) => {
+  const pod = (httpGet: object) => ({
+    template: { spec: { containers: [{ name: 'a', livenessProbe: { httpGet } }] } },
+  });
+  const probe = { 'f:livenessProbe': { 'f:httpGet': { 'f:port': {} } } };
+  const fields = { 'f:template': { 'f:spec': { 'f:containers': { 'k:{"name":"a"}': probe } } } };
+  const spec = pod({ path: '/', port: 80 });
+  const entries = after({ spec, last: spec, owners: { 'kubectl-client-side-apply': fields } }, pod({ path: '/' }));
+  t.deepEqual(entries, { kubectl: JSON.stringify({ 'f:spec': fields }) });
+});
+
 test('replicas set through the scale subresource keep their manager', (t) => {
   const owners = { 'autoscaler scale': { 'f:replicas': {} } };
   t.is(after({ spec: { replicas: 5 }, last: { replicas: 1 }, owners }, {}), undefined);
