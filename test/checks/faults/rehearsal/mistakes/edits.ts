@@ -96,6 +96,7 @@ export const MISTAKES: readonly Edit[] = [
   edit('service-selector', 'selector', ({ service }) => (service.spec.selector.app = 'wbe')),
   edit('target-port', 'targetPort', ({ service }) => (service.spec.ports[0].targetPort = 80)),
   edit('target-port-name', 'targetPort', ({ service }) => (service.spec.ports[0].targetPort = 'https')),
+  edit('omitted-target-port', 'targetPort', ({ service }) => delete service.spec.ports[0].targetPort),
   edit('service-port', 'port', ({ service }) => (service.spec.ports[0].port = 8080)),
   edit('half-moved-port', 'ports', movePortWithoutService),
   edit('backend-name', 'rules', ({ backend }) => (backend.service.name = 'www')),
