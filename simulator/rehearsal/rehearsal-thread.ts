@@ -12,6 +12,8 @@ export interface RehearsalRequest {
   readonly accepted?: readonly string[];
   /** Whether an untried change makes the result unknown. */
   readonly isStrict?: boolean;
+  /** The workloads and Services that may go down, if they return whole. */
+  readonly mayRestart?: readonly string[];
 }
 
 /** Enough for the largest copy. Node's heap flags take precedence. */

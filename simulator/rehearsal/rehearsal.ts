@@ -4,7 +4,7 @@ import { Gaps } from './gaps/gaps.js';
 import type { Remarks, Search, Step, Untried } from './model/cluster-copy.js';
 import { ClusterState } from './model/cluster-state.js';
 import { Doubts, type NamedDoubt, present } from './model/doubts.js';
-import { type Report, type Verdict, verdictOfEffect } from './model/report.js';
+import { type Outcome, type Report, type Verdict, verdictOfEffect } from './model/report.js';
 import type { RehearsalRequest } from './rehearsal-thread.js';
 import { trafficSecondsOf } from './run/neighbors.js';
 import { Runner } from './runner.js';
@@ -53,6 +53,9 @@ export class Rehearsal {
       ...findings,
       ...traffic,
       namedDoubts: this.#nameDoubts(findings),
+      allowedOutages: findings.scenarios
+        .flatMap(({ outcomes }) => outcomes.filter((it) => this.#isAllowed(it)))
+        .map(({ workload }) => workload),
       untried,
       warnings,
       notSimulated: [...this.#listAssumptions(), ...findings.notSimulated],
@@ -71,9 +74,19 @@ export class Rehearsal {
       title: step.title,
       scenarios: [{ ...scenario, problems }],
       doubts: this.#doubts.raise([...this.#remarks.doubts, ...runner.runDoubts]),
-      verdicts: problems.length > 0 ? ['harm'] : scenario.outcomes.map(({ effect }) => verdictOfEffect(effect)),
+      verdicts: problems.length > 0 ? ['harm'] : scenario.outcomes.map((it) => this.#verdictOf(it)),
       notSimulated: [],
     };
+  }
+
+  #verdictOf(outcome: Outcome): Verdict {
+    if (!this.#isAllowed(outcome)) return verdictOfEffect(outcome.effect);
+    return outcome.doubts.length > 0 ? 'unknown' : 'safe';
+  }
+
+  #isAllowed({ workload, effect, downSeconds, ready }: Outcome): boolean {
+    const returnsWhole = effect === 'down' && downSeconds !== undefined && ready.after >= ready.wanted;
+    return returnsWhole && !!this.request.mayRestart?.includes(workload);
   }
 
   /** A search counts only outages, which do not depend on the control plane. It covers preemption itself. */

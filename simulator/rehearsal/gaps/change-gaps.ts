@@ -19,7 +19,7 @@ import { nextPodOf, templateOf } from '../model/templates.js';
 import { WORKLOAD_TYPES } from '../model/workloads.js';
 import { type Hook, isOptional } from './admission-hooks.js';
 import { doubtOfSecretKey, findFederation, matchHooks } from './gaps.js';
-import { findBrokenBackends, findUsedNodePorts } from './routing-problems.js';
+import { findBrokenBackends, findUnknownClasses, findUsedNodePorts } from './routing-problems.js';
 import { findJoinedServices, findLabelDoubts } from './selected-labels.js';
 
 /** The deletion of another type can harm pods later, or from within. */
@@ -47,6 +47,7 @@ function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Ho
   const doubts = present<Doubt>([
     ...step.doubts,
     ...findLostSecretKeys(step, initial),
+    ...findUnknownClasses(step, initial),
     ...writes.flatMap((write) => (isPodCreation(write) ? [] : matchHooks(required, write, initial))),
     ...writes.map(({ namespace }) => findFederation(namespace, initial)),
     ...pairs.flatMap(({ object, old }) =>

@@ -1,8 +1,9 @@
-/** Finds the references between Ingresses and Services that an apply breaks, and node ports that it reuses. Pure. */
+/** Finds the references of Ingresses that an apply breaks, and node ports that it reuses. Pure. */
 import type { IIngressBackend, IIngressSpec } from '../../../schemas/api/networking-v1.js';
 import { keyOfObject, type KubeObject, type Service } from '../../../schemas/meta/object.js';
-import type { ObjectStep } from '../model/cluster-copy.js';
+import { idOf, INGRESS_CLASSES, type ObjectStep } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
+import { type Doubt, doubt } from '../model/doubts.js';
 
 const INGRESSES = 'ingresses.networking.k8s.io';
 
@@ -49,6 +50,17 @@ export function findBrokenBackends(step: ObjectStep, initial: ClusterState): str
   const broken = listBroken(afterStep(ingresses, step, 'Ingress'), afterStep(services, step, 'Service'));
   const brokenBefore = listBroken(ingresses, services);
   return [...broken].filter((text) => !brokenBefore.has(text));
+}
+
+/** A controller may also serve a class without an object. */
+export function findUnknownClasses(step: ObjectStep, initial: ClusterState): Doubt[] {
+  if (!initial.copy.objects[INGRESS_CLASSES]) return [];
+  const classes = afterStep(initial.of(INGRESS_CLASSES), step, 'IngressClass');
+  const classOf = (ingress: KubeObject | undefined): string | undefined => ingress?.['spec']?.ingressClassName;
+  return step.objects
+    .filter((it) => it.kind === 'Ingress' && classOf(it) !== classOf(initial.of(INGRESSES).get(keyOfObject(it))))
+    .filter((it) => classOf(it) !== undefined && !classes.has(classOf(it)!))
+    .map((it) => doubt('object', idOf(it), `the IngressClass ${classOf(it)} of ${idOf(it)} does not exist`));
 }
 
 export function findUsedNodePorts(step: ObjectStep, initial: ClusterState): string[] {

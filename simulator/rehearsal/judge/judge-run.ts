@@ -122,7 +122,7 @@ function isRolloutStuck(object: KubeObject | undefined, old: KubeObject | undefi
 /** It names no node, so that a report can group the workloads with the same cause. */
 function describeOutage(
   { step }: Run,
-  { object }: Workload,
+  { object, kind, pods }: Workload,
   outage: Outage,
   served: readonly Pod[],
   lost: readonly Pod[],
@@ -133,6 +133,7 @@ function describeOutage(
   if (lost.length === served.length)
     return lost.length === 1 ? 'it has only one ready pod' : 'all its ready pods are lost together';
   if (object?.['spec']?.replicas === 0) return 'it is scaled to zero';
+  if (kind === 'DaemonSet' && pods.size === 0) return 'it matches no node';
   return 'its last ready pod stops before a new one is ready';
 }
 

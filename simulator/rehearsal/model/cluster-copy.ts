@@ -8,7 +8,7 @@ export interface ClusterCopy {
   readonly isTroupe: boolean;
   /** The types that could not be listed. */
   readonly unreadable: readonly string[];
-  /** By type. A type of ROUTING_TYPES is absent if it could not be listed, or if an older version saved the copy. */
+  /** By type. A type of OPTIONAL_TYPES is absent if it could not be listed, or if an older version saved the copy. */
   readonly objects: Readonly<Record<string, readonly KubeObject[]>>;
 }
 
@@ -82,11 +82,20 @@ export const REQUIRES = 'troupe-rehearsal/requires';
 /** Webhooks and admission policies are copied only to report what they match. They do not run. */
 export const isAdmissionType = (type: string): boolean => type.endsWith('.admissionregistration.k8s.io');
 
-/** These decide which pods get traffic. They are compared with a run's pods, and no controller sees them. */
-export const ROUTING_TYPES = ['services', 'ingresses.networking.k8s.io', 'networkpolicies.networking.k8s.io'];
+export const AUTOSCALERS = 'horizontalpodautoscalers.autoscaling';
+export const INGRESS_CLASSES = 'ingressclasses.networking.k8s.io';
+
+/** These are only compared with changes and with a run's pods. No controller sees them. */
+export const OPTIONAL_TYPES = [
+  'services',
+  'ingresses.networking.k8s.io',
+  'networkpolicies.networking.k8s.io',
+  INGRESS_CLASSES,
+  AUTOSCALERS,
+];
 
 /** Whether a run's store and controllers get the objects of a copied type. */
-export const isStoredType = (type: string): boolean => !isAdmissionType(type) && !ROUTING_TYPES.includes(type);
+export const isStoredType = (type: string): boolean => !isAdmissionType(type) && !OPTIONAL_TYPES.includes(type);
 
 /** The name of an object in reports, in the form of a workload's. */
 export const idOf = ({ kind, metadata }: KubeObject): string =>

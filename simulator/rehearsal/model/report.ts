@@ -63,6 +63,8 @@ export interface Report {
   readonly doubts: readonly string[];
   /** The names for `--accept` of all doubts in the report, and the doubts that it has accepted. */
   readonly namedDoubts: readonly NamedDoubt[];
+  /** The workloads and Services whose passing outage `--allow-downtime` has kept out of the verdict. */
+  readonly allowedOutages: readonly string[];
   /** With `--strict`, these rule out the verdict `safe` too. */
   readonly untried: readonly Untried[];
   readonly warnings: readonly Warning[];

@@ -2,7 +2,7 @@
 import type { ITopologySpreadConstraint } from '../../../schemas/api/core-v1.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { type Budget, countNeeded } from '../model/budgets.js';
-import type { Search } from '../model/cluster-copy.js';
+import { AUTOSCALERS, objectsOf, type Search } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import type { Outcome } from '../model/report.js';
 import { countWanted, isPerNode, type Workload } from '../model/workloads.js';
@@ -72,6 +72,12 @@ function countReplicas(
   return undefined;
 }
 
+function hasAutoscaler({ copy }: ClusterState, { kind, metadata }: KubeObject): boolean {
+  return objectsOf(copy, AUTOSCALERS)
+    .filter((autoscaler) => autoscaler.metadata.namespace === metadata.namespace)
+    .some(({ spec }) => spec.scaleTargetRef.kind === kind && spec.scaleTargetRef.name === metadata.name);
+}
+
 function propose(state: ClusterState, object: KubeObject, replicas: number): Proposal {
   const { spec } = object;
   const keys = countZones(state) > 1 ? [HOST, ZONE] : [HOST];
@@ -88,10 +94,16 @@ function propose(state: ClusterState, object: KubeObject, replicas: number): Pro
   const all = [...existing.filter(({ topologyKey }) => !keys.includes(topologyKey)), ...added];
   const template = { ...spec.template, spec: { ...spec.template.spec, topologySpreadConstraints: all } };
   const spread = `spread over ${keys.length > 1 ? 'nodes and zones' : 'nodes'} with topologySpreadConstraints`;
+  const isScaled = hasAutoscaler(state, object);
+  const podPatch = { template: { spec: { topologySpreadConstraints: [...all, { $patch: 'replace' }] } } };
   const condition = spec.replicas === 1 ? 'if its pod keeps no state, ' : '';
+  const more = isScaled ? `raise its autoscaler's minimum to ${replicas} replicas` : `run ${replicas} replicas`;
+  const change = replicas > spec.replicas ? `${condition}${more}, ${spread}` : `keep its pods ${spread}`;
+  // A patch would conflict with the next upgrade, or be undone by it.
+  const isOfHelm = object.metadata.annotations?.['meta.helm.sh/release-name'] !== undefined;
   return {
-    text: replicas > spec.replicas ? `${condition}run ${replicas} replicas, ${spread}` : `keep its pods ${spread}`,
-    patch: { spec: { replicas, template: { spec: { topologySpreadConstraints: [...all, { $patch: 'replace' }] } } } },
+    text: isOfHelm ? `${change}, through its Helm chart's values` : change,
+    patch: { spec: isScaled ? podPatch : { replicas, ...podPatch } },
     patched: { ...object, spec: { ...spec, replicas, template } },
   };
 }

@@ -365,3 +365,29 @@ test.serial("a deleted ConfigMap that pods need is harm, and another's deletion 
     'the next pod of shop/deployment/web will not work: ConfigMap shop/web does not exist',
   ]);
 });
+
+test.serial('an allowed downtime covers only a workload that returns', async (t) => {
+  const [recreate, options] = [{ spec: { strategy: { type: 'Recreate' } } }, { mayRestart: ['shop/deployment/web'] }];
+  t.regex(await apply([web({ image: 'app:2' }, recreate)]), /do harm/);
+  t.regex(
+    await apply([web({ image: 'app:2' }, recreate)], aShop(), options),
+    /no other harm found, with 1 allowed outage.*down for/,
+  );
+  t.regex(await apply([web({ image: 'App:2' }, recreate)], aShop(), options), /do harm/);
+  t.regex(
+    await apply([web({ image: 'app:2' }, { ...recreate, cpu: 4_000, replicas: 4 })], aShop(), options),
+    /do harm/,
+  );
+});
+
+test.serial("an Ingress's unknown class is a doubt, and a dropped rule is named", async (t) => {
+  const routed = (host: string, ingressClassName = 'nginx') => {
+    const paths = [{ path: '/', pathType: 'Prefix', backend: ingress()['spec'].defaultBackend }];
+    return anObject('networking.k8s.io/v1', 'Ingress', inShop('site'), {
+      spec: { ingressClassName, rules: [{ host, http: { paths } }] },
+    });
+  };
+  const cluster = aShop(routed('a.test'), anObject('networking.k8s.io/v1', 'IngressClass', { name: 'other' }));
+  t.regex(await apply([routed('a.test', 'ngnix')], cluster), /is unknown.*IngressClass ngnix/);
+  t.regex(await apply([routed('b.test', 'other')], cluster), /no harm found.*no longer has a rule for a.test\//);
+});

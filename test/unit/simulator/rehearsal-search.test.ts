@@ -4,7 +4,7 @@ import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step
 import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
 import { nodeStep } from '../../../cli/commands/chaos/rehearse/steps.js';
 import type { Question } from '../../../simulator/rehearsal/model/cluster-copy.js';
-import { isOutage, type Report } from '../../../simulator/rehearsal/model/report.js';
+import { isOutage, type Report, type Weakness } from '../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../simulator/rehearsal/rehearsal-thread.js';
 import { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import {
@@ -187,4 +187,15 @@ test.serial('weakest finds that a lost pod is not admitted again, although there
   const cluster = new SettledCluster(3);
   cluster.run('web', [0, 1], { pod: { serviceAccountName: 'deleted' } });
   t.regex(textOf(await weakest(cluster)), /web stays at 1 of 2/);
+});
+
+test.serial("the advice goes through a workload's autoscaler and Helm chart", async (t) => {
+  const cluster = new SettledCluster(3);
+  cluster.run('web', [0]);
+  cluster.objects.find(({ kind }) => kind === 'Deployment')!.metadata.annotations!['meta.helm.sh/release-name'] = 'a';
+  const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web' } };
+  cluster.add(anObject('autoscaling/v2', 'HorizontalPodAutoscaler', { name: 'a', namespace: 'shop' }, { spec }));
+  const [{ fix, patch }] = (await weakest(cluster)).weaknesses as [Required<Weakness>];
+  t.regex(fix, /autoscaler's minimum to 2 replicas.*Helm chart's values \(rehearsed\)/);
+  t.notRegex(JSON.stringify(patch), /replicas/);
 });

@@ -108,7 +108,11 @@ export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shap
   serviceaccounts: {},
   configmaps: {},
   services: { spec: { ...keep('type selector'), ports: keep('name port targetPort protocol nodePort') } },
-  'ingresses.networking.k8s.io': { spec: { defaultBackend: backend, rules: { http: { paths: { backend } } } } },
+  'ingresses.networking.k8s.io': {
+    spec: { ingressClassName: true, defaultBackend: backend, rules: { http: { paths: { backend } } } },
+  },
+  'ingressclasses.networking.k8s.io': {},
+  'horizontalpodautoscalers.autoscaling': { spec: keep('scaleTargetRef') },
   'networkpolicies.networking.k8s.io': { spec: { podSelector: true, ingress: { from: peers }, egress: { to: peers } } },
   'mutatingwebhookconfigurations.admissionregistration.k8s.io': { webhooks: match },
   'validatingwebhookconfigurations.admissionregistration.k8s.io': { webhooks: match },

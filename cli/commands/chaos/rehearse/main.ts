@@ -5,7 +5,7 @@ import { SystemClock } from '../../../../runtime/process/clock.js';
 import { keyOfObject } from '../../../../schemas/meta/object.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
-import { type ClusterCopy, type Question, ROUTING_TYPES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import { type ClusterCopy, type Question, OPTIONAL_TYPES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { covers } from '../../../../simulator/rehearsal/model/doubts.js';
 import type { Report } from '../../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
@@ -35,6 +35,7 @@ export interface RehearseOptions extends ConnectOptions {
   readonly failures?: '1' | '2';
   readonly accept?: readonly string[];
   readonly strict?: boolean;
+  readonly allowDowntime?: readonly string[];
 }
 
 export type Action = Question['action'] | 'save';
@@ -67,7 +68,7 @@ async function save(file: string, options: RehearseOptions): Promise<void> {
   checkOutputs([file], [options.kubeconfig]);
   const { copy } = await openSource(options, []);
   write(file, formatCopy(copy));
-  const unlisted = ROUTING_TYPES.filter((type) => !copy.objects[type]).join(', ');
+  const unlisted = OPTIONAL_TYPES.filter((type) => !copy.objects[type]).join(', ');
   if (unlisted)
     stderr.line(`Warning: some changes will be unknown in this copy. Grant the permission to list ${unlisted}.`);
   if (copy.unreadable.length === 0) return;
@@ -86,12 +87,12 @@ async function answer(action: Question['action'], words: readonly string[], opti
   const source = await openSource(options, manifests);
   const questionOf = (): Question => {
     if (action === 'weakest') return { action, namespace, failures: options.failures === '2' ? 2 : 1 };
-    if (action === 'apply') return applyStep(source, manifests, `Applying ${filename.join(', ')}`);
+    if (action === 'apply') return applyStep(source, manifests, `Applying ${filename.map(describeFile).join(', ')}`);
     return action === 'delete' ? deleteStep(source, words) : nodeStep(source.copy, action, words, options.selector);
   };
   const report = await simulate(source.copy, questionOf(), options);
   for (const name of options.accept ?? [])
-    if (!report.namedDoubts.some((doubt) => covers(name, doubt.name)))
+    if (name.includes('/') && !report.namedDoubts.some((doubt) => covers(name, doubt.name)))
       stderr.line(`Warning: --accept ${name} matches no doubt of this rehearsal.`);
   if (options.from !== undefined) stderr.line(`This is the cluster as it was at ${report.takenAt}.`);
   if (options.output === 'json') stdout.json(report);
@@ -104,6 +105,8 @@ async function answer(action: Question['action'], words: readonly string[], opti
   }
   return report;
 }
+
+const describeFile = (name: string): string => (name === '-' ? 'the standard input' : name);
 
 async function openSource(options: RehearseOptions, manifests: readonly ApiObject[]): Promise<Source> {
   const { from, namespace } = options;
@@ -123,10 +126,12 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
 }
 
 async function simulate(copy: ClusterCopy, question: Question, options: RehearseOptions = {}): Promise<Report> {
-  const { seed = 1, accept: accepted = [], strict: isStrict = false } = options;
+  const { seed = 1, accept: accepted = [], strict: isStrict = false, allowDowntime: mayRestart = [] } = options;
   const thread = new RehearsalThread(new URL('./rehearsal-worker.js', import.meta.url));
   try {
-    return await thread.rehearse({ copy, question, seed, accepted, isStrict }, (text) => stderr.line(`${text} …`));
+    return await thread.rehearse({ copy, question, seed, accepted, isStrict, mayRestart }, (text) =>
+      stderr.line(`${text} …`),
+    );
   } finally {
     await thread.close();
   }

@@ -15,6 +15,11 @@ function once(value: string, previous: string | undefined): string {
   return value;
 }
 
+function parseWorkload(name: string, before: readonly string[] = []): readonly string[] {
+  if (name.split('/').length !== 3) throw new InvalidArgumentError('Use NAMESPACE/KIND/NAME, as a report shows it.');
+  return [...before, name];
+}
+
 export function addRehearse(chaos: Command, parseSeed: (text: string) => number): void {
   const lines = [
     'weakest --html report.html',
@@ -60,6 +65,11 @@ export function addRehearse(chaos: Command, parseSeed: (text: string) => number)
       .option('-l, --selector <labels>', 'Select nodes by label, e.g. topology.kubernetes.io/zone=a', once);
   addQuestion('apply', 'Rehearse `kubectl apply`')
     .requiredOption('-f, --filename <file...>', 'Manifest files or directories, or - for standard input')
+    .option(
+      '--allow-downtime <workload>',
+      'Do not count the restart of this workload as harm, e.g. shop/deployment/mail (repeatable)',
+      parseWorkload,
+    )
     .option('--strict', 'Make the result unknown if a change, such as a new image, could not be tried')
     .option(...NAMESPACE);
   addQuestion('delete', 'Rehearse `kubectl delete`')

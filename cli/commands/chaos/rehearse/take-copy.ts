@@ -10,7 +10,7 @@ import { exampleDisplayPath } from '../../../../server/process/installation.js';
 import {
   type ClusterCopy,
   isAdmissionType,
-  ROUTING_TYPES,
+  OPTIONAL_TYPES,
 } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { COPIED_FIELDS } from './copied-fields.js';
 import { Sanitizer } from './sanitizer.js';
@@ -18,7 +18,7 @@ import { Sanitizer } from './sanitizer.js';
 /** What fits in the memory of the simulation's thread. */
 const COUNTS_MAX = { nodes: 2_000, pods: 15_000, objects: 60_000 };
 /** Of each type. No controller holds these, so they cost little. */
-const ROUTING_OBJECTS_MAX = 50_000;
+const OPTIONAL_OBJECTS_MAX = 50_000;
 const REQUIRED_TYPES = ['nodes', 'namespaces', 'pods'];
 const WHOLE_CLUSTER = 'Ask an administrator for a saved copy (--from), or for access to all nodes and namespaces';
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
@@ -29,10 +29,10 @@ interface Page {
 }
 
 export function checkSize(objects: ClusterCopy['objects']): void {
-  const counted = Object.entries(objects).filter(([type]) => !ROUTING_TYPES.includes(type));
+  const counted = Object.entries(objects).filter(([type]) => !OPTIONAL_TYPES.includes(type));
   const total = counted.reduce((sum, [, { length }]) => sum + length, 0);
-  const routing = ROUTING_TYPES.find((type) => (objects[type]?.length ?? 0) > ROUTING_OBJECTS_MAX);
-  if (routing) throw new Error(`the cluster has more than ${ROUTING_OBJECTS_MAX} ${routing}, which is the limit`);
+  const optional = OPTIONAL_TYPES.find((type) => (objects[type]?.length ?? 0) > OPTIONAL_OBJECTS_MAX);
+  if (optional) throw new Error(`the cluster has more than ${OPTIONAL_OBJECTS_MAX} ${optional}, which is the limit`);
   for (const [name, max] of Object.entries(COUNTS_MAX))
     if ((name === 'objects' ? total : (objects[name]?.length ?? 0)) > max)
       throw new Error(`the cluster has more than ${max.toLocaleString('en-US')} ${name}, which is the limit`);
@@ -61,7 +61,7 @@ export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = 
       if (!isForbidden || REQUIRED_TYPES.includes(type))
         throw new Error(`failed to list ${type}: ${error.message}${fix}`);
       // Only some changes depend on these, and each such change says so.
-      if (ROUTING_TYPES.includes(type)) delete objects[type];
+      if (OPTIONAL_TYPES.includes(type)) delete objects[type];
       else unreadable.push(type);
     }
   }

@@ -9,7 +9,7 @@ import {
   idOf,
   isAdmissionType,
   type ObjectStep,
-  ROUTING_TYPES,
+  OPTIONAL_TYPES,
   type Untried,
   type Warning,
   type Write,
@@ -19,6 +19,7 @@ import { templateOf } from '../../../../../simulator/rehearsal/model/templates.j
 import { COPIED_FIELDS } from '../copied-fields.js';
 import { findInCopy, originalIdOf, type Source } from '../source.js';
 import { findCustomChanges } from './custom-changes.js';
+import { warnOfDroppedRoutes } from './dropped-routes.js';
 import {
   doubtOfObject,
   isHarmless,
@@ -91,7 +92,11 @@ class StepBuilder {
       if (sanitized) objects.push(sanitized);
       this.#problems.push(...pods.problems);
       this.#doubts.push(...pods.doubts);
-      const texts = [...listApiWarnings(change, this.source.copy.isTroupe), ...pods.warnings];
+      const texts = [
+        ...listApiWarnings(change, this.source.copy.isTroupe),
+        ...pods.warnings,
+        ...warnOfDroppedRoutes(next, change.old),
+      ];
       warnings.push(...texts.map((text) => ({ object: idOf(next), text })));
     }
     const existing = present([...this.#seen].map((id) => this.source.originals.get(id)));
@@ -135,7 +140,7 @@ class StepBuilder {
     const isListed = !!copy.objects[definition.type] && !copy.unreadable.includes(definition.type);
     const isNew = !original && !copied && (originals.has(id) || isListed);
     // The copy's part of these lacks required fields.
-    const isPartial = isAdmissionType(definition.type) || ROUTING_TYPES.includes(definition.type);
+    const isPartial = isAdmissionType(definition.type) || OPTIONAL_TYPES.includes(definition.type);
     const next = mergeManifest(definition, manifest, original ?? (isPartial ? undefined : copied));
     const old = original && normalize(definition, original, manifest);
     if (old && definition.type === 'services') definition.prepareForUpdate!(next, old);

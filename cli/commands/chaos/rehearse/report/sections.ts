@@ -9,13 +9,14 @@ export interface Section {
 
 const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
-function safeText({ weaknesses, untried, namedDoubts }: Report): string {
+function safeText({ weaknesses, untried, namedDoubts, allowedOutages }: Report): string {
   const accepted = new Set(namedDoubts.filter(({ isAccepted }) => isAccepted).map(({ name }) => name)).size;
   const conditions = [
+    ...(allowedOutages.length > 0 ? [count(allowedOutages.length, 'allowed outage')] : []),
     ...(untried.length > 0 ? [`untried changes in ${count(untried.length, 'object')}`] : []),
     ...(accepted > 0 ? [count(accepted, 'accepted doubt')] : []),
   ];
-  const result = weaknesses ? ' takes no workload down' : ': no harm found';
+  const result = weaknesses ? ' takes no workload down' : `: no ${allowedOutages.length > 0 ? 'other ' : ''}harm found`;
   return conditions.length > 0 ? `${result}, with ${conditions.join(' and ')}.` : `${result}.`;
 }
 
