@@ -43,7 +43,19 @@ export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: Kind
 /** A field that Go always encodes, such as `targetPort`, counts as changed and not as removed when it is left out. */
 function droppedBetween(last: object, next: object, values: ValueSchema): FieldSet {
   const { changed, removed } = changesBetween(last, next, values);
-  return union(removed, difference(intersection(changed, ownFieldsOf(last, values)), ownFieldsOf(next, values)));
+  return union(
+    withDefaults(removed),
+    difference(intersection(changed, ownFieldsOf(last, values)), ownFieldsOf(next, values)),
+  );
+}
+
+/** A removed object takes along the fields that the server has defaulted in it. Others' labels and annotations stay. */
+function withDefaults(removed: FieldSet): FieldSet {
+  if (removed.isOwn) return LEAF;
+  const inner = [...removed.fields].map(
+    ([name, set]) => [name, name === 'f:metadata' ? set : withDefaults(set)] as const,
+  );
+  return fieldSet(false, new Map(inner)) ?? EMPTY;
 }
 
 const noChanges = { changed: EMPTY, removed: EMPTY };

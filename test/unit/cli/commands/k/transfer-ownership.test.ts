@@ -80,6 +80,15 @@ test('a field that Go always encodes is transferred too when the manifest leaves
   t.deepEqual(entries, { kubectl: JSON.stringify({ 'f:spec': fields }) });
 });
 
+test("a removed probe is transferred with the server's defaults in it", (t) => {
+  const pod = (container: object) => ({ template: { spec: { containers: [{ name: 'a', ...container }] } } });
+  const probe = { 'f:livenessProbe': { 'f:httpGet': { 'f:port': {}, 'f:scheme': {} }, 'f:periodSeconds': {} } };
+  const fields = { 'f:template': { 'f:spec': { 'f:containers': { 'k:{"name":"a"}': probe } } } };
+  const last = pod({ livenessProbe: { httpGet: { port: 80 } } });
+  const entries = after({ spec: last, last, owners: { 'kubectl-client-side-apply': fields } }, pod({}));
+  t.deepEqual(entries, { kubectl: JSON.stringify({ 'f:spec': fields }) });
+});
+
 test('replicas set through the scale subresource keep their manager', (t) => {
   const owners = { 'autoscaler scale': { 'f:replicas': {} } };
   t.is(after({ spec: { replicas: 5 }, last: { replicas: 1 }, owners }, {}), undefined);
