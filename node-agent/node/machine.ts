@@ -120,6 +120,10 @@ export class Machine implements MachineFacts {
     return this.options.unsafeSysctls ?? [];
   }
 
+  get skipsProbeDelays(): boolean {
+    return this.options.skipsProbeDelays ?? false;
+  }
+
   get seccompDefault(): boolean {
     return this.options.seccompDefault ?? true;
   }

@@ -56,6 +56,8 @@ export interface NodeOptions {
   readonly unsafeSysctls?: readonly string[] | undefined;
   /** Whether containers without a seccomp profile get the runtime's default. Defaults to true. */
   readonly seccompDefault?: boolean | undefined;
+  /** Ignores `initialDelaySeconds`, so that tests on simulated nodes need not wait. */
+  readonly skipsProbeDelays?: boolean | undefined;
 }
 
 /** The labels that the agent owns. The node-link preserves labels that users add. */

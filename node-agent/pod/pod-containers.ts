@@ -75,6 +75,7 @@ export class PodContainers {
       faults,
       clock,
       random,
+      skipsDelays: services.machine.skipsProbeDelays,
       recordEvent: (name, reason, message) => services.event(host.pod, 'Warning', reason, message, name),
       onChange: () => host.wake(),
       onDead: (name, id, type, graceSeconds) => {

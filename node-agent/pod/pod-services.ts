@@ -62,6 +62,7 @@ export interface MachineFacts {
   readonly callsCniPlugins?: boolean;
   readonly unenforcedLimits: readonly UnenforcedLimit[];
   readonly seccompDefault: boolean;
+  readonly skipsProbeDelays?: boolean;
   readonly cgroupDriver: RuntimeInfo['cgroupDriver'];
   /** Maps resource names to quantities. Used for `resourceFieldRef` on limits that are not set. */
   readonly allocatable: Readonly<Record<string, string>>;

@@ -12,6 +12,7 @@ import { type Probe, type ProbeMeans, type ProbeResult, runProbe } from './run-p
 export interface PodProbesOptions extends ProbeMeans {
   readonly clock: Clock;
   readonly random: Random;
+  readonly skipsDelays?: boolean | undefined;
   /** Records an event. */
   recordEvent(container: string, reason: 'Unhealthy' | 'ProbeWarning', message: string): void;
   /** Called when a container's ready or started state changes. */
@@ -135,10 +136,10 @@ export class PodProbes implements ProbeResults {
   }
 
   #worker(pod: Pod, probed: Probed, type: ProbeType, probe: Probe, containerStartedMs: number, initial: boolean): void {
-    const { clock, random } = this.options;
+    const { clock, random, skipsDelays } = this.options;
     const worker = new ProbeWorker({
       type,
-      probe,
+      probe: skipsDelays ? { ...probe, initialDelaySeconds: 0 } : probe,
       clock,
       random,
       containerStartedMs,

@@ -73,6 +73,7 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
       readonly isStandIn?: boolean;
       /** The only node gets the agent's name, without a number. */
       readonly hasExactName?: boolean;
+      readonly skipsProbeDelays?: boolean | undefined;
     })
 );
 
@@ -251,7 +252,7 @@ export async function loadMachine(options: MachineOptions): Promise<unknown> {
 }
 
 async function startSimulated(
-  { shapes, logs, reserved, thresholds }: Extract<MachineOptions, { runtime: 'simulated' }>,
+  { shapes, logs, reserved, thresholds, skipsProbeDelays }: Extract<MachineOptions, { runtime: 'simulated' }>,
   nodeNames: readonly string[],
   deps: MachineDependencies,
   options: NodeAgentOptions,
@@ -266,6 +267,7 @@ async function startSimulated(
     logger,
     options: {
       ...options,
+      skipsProbeDelays,
       ...(thresholds && { evictionHard: Object.fromEntries(thresholds.map(({ signal, least }) => [signal, least])) }),
     },
     containment: deps.containment,

@@ -5,6 +5,7 @@ import { examples } from '../../../server/process/command-line.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js';
 import { type FaultFlag, type FaultSyntax, faultTable, type FaultVerb, faultVerbs } from './fault-table.js';
+import { addOperatorTest } from './operator/operator-command.js';
 import { addRehearse } from './rehearse/rehearse-commands.js';
 import { acceptValue } from './step-words.js';
 
@@ -29,6 +30,7 @@ export function addChaos(program: Command): void {
       )}`,
     );
   addRehearse(chaos, parseSeed);
+  addOperatorTest(chaos);
   for (const verb of faultVerbs) addFault(chaos, verb);
   withOperatorFlags(chaos.command('run'))
     .description('Run an experiment or a fault plan, check the steady state and invariants, and print a report')

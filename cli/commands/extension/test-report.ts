@@ -35,11 +35,20 @@ const ADVICE: Readonly<Record<FindingType, string>> = {
 
 export function formatFailure({ seed, finding, story }: SeedResult, isComplete: boolean): string {
   const { type, message } = finding!;
+  return formatFinding({ title: `FAILED at seed ${seed}: ${type}`, message, story, advice: ADVICE[type] }, isComplete);
+}
+
+interface Told {
+  readonly title: string;
+  readonly message: string;
+  readonly story: readonly StoryLine[];
+  readonly advice: string;
+}
+
+export function formatFinding({ title, message, story, advice }: Told, isComplete: boolean): string {
   const text = message.split('\n').map((line) => `  ${plainLogLine(line)}`.trimEnd());
   const steps = formatStory(story, isComplete);
-  return [`FAILED at seed ${seed}: ${type}`, text.join('\n'), steps && `Steps:\n${steps}`, ADVICE[type]]
-    .filter(Boolean)
-    .join('\n\n');
+  return [title, text.join('\n'), steps && `Steps:\n${steps}`, advice].filter(Boolean).join('\n\n');
 }
 
 /** Unless `isComplete`, it leaves out logs, and the middle of a long story. */

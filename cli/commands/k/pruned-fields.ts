@@ -6,6 +6,7 @@ import {
   type FieldSet,
   fieldSet,
   intersection,
+  isEmpty,
   LEAF,
   union,
 } from '../../../schemas/apply/field-set.js';
@@ -33,11 +34,18 @@ export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: Kind
   if (!definition) {
     // As in client-side apply, lists in custom resources are atomic: a changed list is replaced entirely.
     const { changed, removed } = last ? changesBetween(last, next, UNKNOWN_VALUE) : noChanges;
-    return { dropped: union(changed, removed), excluded: EMPTY };
+    return { dropped: union(withoutObjects(changed, next), removed), excluded: EMPTY };
   }
   const values = valuesOf(definition);
   const excluded = excludedFrom(live, next, values, patchSchemaOf(definition.schema), false);
   return { dropped: last ? droppedBetween(last, next, values) : EMPTY, excluded: excluded ?? EMPTY };
+}
+
+/** An object that is new in the manifest is merged, so what others have set in it stays. */
+function withoutObjects(changed: FieldSet, value: unknown): FieldSet {
+  if (!isFields(value)) return changed;
+  const inner = [...changed.fields].map(([name, set]) => [name, withoutObjects(set, value[name.slice(2)])] as const);
+  return fieldSet(false, new Map(inner.filter(([, set]) => !isEmpty(set)))) ?? EMPTY;
 }
 
 /** A field that Go always encodes, such as `targetPort`, counts as changed and not as removed when it is left out. */

@@ -6,11 +6,11 @@ const POLL_MS = 250;
 const STOPPING_MAX_MS = 30_000;
 
 /** The watchdog does the rest, as after SIGKILL. `isStopping` is true once the command has been asked to stop. */
-export function exitWithParent(isStopping: () => boolean): void {
+export function exitWithParent(isStopping: () => boolean, exitCode = 1): void {
   const parent = process.ppid;
   const exit = () => {
     stderr.line('troupe: the parent process has exited; killing the command and removing the test cluster');
-    process.exit(1);
+    process.exit(exitCode);
   };
   const poll = setInterval(() => {
     if (process.ppid === parent) return;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { commandEnvironment } from './command-environment.js';
 import { exitWithParent } from './exit-with-parent.js';
+import type { ApiProxy } from './proxy/api-proxy.js';
 import { type ExitStatus, exitAs, runCommand } from './run-command.js';
 import { type TestClusterOptions, validateOptions } from './test-cluster-options.js';
 import { Watchdog } from './watchdog.js';
@@ -22,9 +23,11 @@ export async function runTestCluster(command: readonly string[], options: TestCl
         ? (await import('./temporary-cluster.js')).startTemporaryCluster
         : (await import('./temporary-distributed.js')).startTemporaryDistributed;
     const cluster = await start(watchdog.directory, options, definitions ?? []);
+    const { url, kubeconfigPath } =
+      options.watchLag === undefined ? cluster : await startLagging(cluster.kubeconfigPath, options.watchLag);
     status = options.untilStdinCloses
-      ? await serveUntilStdinCloses(cluster.url, cluster.kubeconfigPath)
-      : await runCommand(command, commandEnvironment(process.env, cluster.kubeconfigPath), {
+      ? await serveUntilStdinCloses(url, kubeconfigPath)
+      : await runCommand(command, commandEnvironment(process.env, kubeconfigPath), {
           onPid: (pid) => watchdog.guardCommand(pid),
           onStopSignal: () => (isStopping = true),
         });
@@ -38,6 +41,15 @@ export async function runTestCluster(command: readonly string[], options: TestCl
     status ||= 1;
   });
   return exitAs(status);
+}
+
+async function startLagging(kubeconfigPath: string, lagMs: number): Promise<ApiProxy> {
+  const proxy = await (await import('./proxy/api-proxy.js')).ApiProxy.start(
+    kubeconfigPath,
+    `${kubeconfigPath}.lagging`,
+  );
+  proxy.watches.lagMsOf = () => lagMs;
+  return proxy;
 }
 
 const report = ({ message, stack }: Error): void =>

@@ -28,7 +28,7 @@ export async function startTemporaryCluster(
   const logger = openLog(dataDirectory, options.logFile);
   const machine: MachineOptions =
     runtime === 'simulated'
-      ? { runtime, nodes }
+      ? { runtime, nodes, skipsProbeDelays: options.skipProbeDelays }
       : await (await import('./real-node.js')).prepareRealNode(runtime, dataDirectory, progress);
   const cluster = await startEmbeddedCluster({
     stallLimit: 'off', // A restart would lose the objects, and run the user's command again.

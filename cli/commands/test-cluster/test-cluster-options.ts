@@ -9,7 +9,9 @@ export interface TestClusterOptions extends AdmissionFlags {
   readonly crds?: readonly string[];
   readonly disableCrdBundles?: string;
   readonly logFile?: string;
+  readonly watchLag?: number;
   readonly untilStdinCloses?: boolean;
+  readonly skipProbeDelays?: boolean;
 }
 
 /** Throws a one-line Error. */

@@ -10,7 +10,7 @@ import { type Child, startProgram } from '../../../runtime/programs/start-progra
 
 /**
  * The arguments are the directory and, with real containers, a command that removes them. The last line of the input is
- * the process to kill, if any, with its descendants: it shares the caller's process group, to keep the terminal. A
+ * the process to kill, if any, with its descendants, and with its process group if it leads one. A
  * directory whose containers remain is kept: it may have mounts, and its ID finds them.
  */
 const SCRIPT = `trap '' HUP INT TERM PIPE
@@ -22,7 +22,7 @@ kill_tree() {
   kill -KILL "$1"
 }
 while read -r line; do command=$line; done
-[ -z "$command" ] || kill_tree "$command" 2> /dev/null
+[ -z "$command" ] || { kill_tree "$command"; kill -KILL -"$command"; } 2> /dev/null
 if [ $# -gt 0 ] && [ -e "$directory/cluster-id" ]; then "$@" || exit; fi
 rm -rf "$directory" || rm -rf "$directory"`;
 

@@ -4,7 +4,7 @@ import type { Manifest } from '../../../sdk/definitions/kind.js';
 import type { World } from '../../world/world.js';
 
 export interface StoryLine {
-  /** Simulated time since the first step, without the time that was skipped. */
+  /** The time since the first step. In a simulation, it lacks the time that was skipped. */
   readonly atMs: number;
   readonly actor: string;
   readonly text: string;
@@ -21,7 +21,7 @@ export class Story {
   #beganMs: number | undefined;
 
   constructor(
-    private readonly world: World,
+    private readonly world: Pick<World, 'elapsedMs' | 'failure'>,
     private readonly onLine: (line: StoryLine) => void,
   ) {}
 

@@ -172,6 +172,16 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 2, args: ['liveness-port', 'service-selector', 'image-tag', 'moved-port'] },
   },
   {
+    name: 'operator-faults',
+    about:
+      "`troupe chaos operator` finds planted bugs (`go-bugs`, `kopf-bugs`) and nothing in their correct twins (`go-twin`, `kopf-twin`). It finds two published bugs of RabbitMQ's operator (`rabbitmq`), also on Kubernetes (`rabbitmq-kubernetes`). Kopf needs Python 3",
+    run: ['test/checks/faults/operator-faults/main.ts'],
+    needs: ['root', 'Debian', 'Go', 'micromamba'],
+    covers: ['cli/commands/chaos/operator', 'cli/commands/test-cluster/proxy'],
+    minutes: 50,
+    short: { minutes: 4, args: ['go-twin'] },
+  },
+  {
     name: 'distributed',
     about:
       '`troupe up --hosts` with real containers: both tutorials from the npm package (`tutorial-root`, `tutorial-user`), its `lifecycle` on an imitation of Docker Desktop, and ten minutes of `actor-kills` during rollouts',

@@ -11,8 +11,8 @@ const commands = readFileSync(cliPageFile, 'utf8')
   .filter((help) => help.includes('--output <format>'))
   .map((help) => ({ name: help.slice(0, help.indexOf('\n')), help }));
 
-/** These need a cluster from `troupe init`, a federation, or a node with a real network. */
-const UNAVAILABLE = /^(settings|upgrade|shards|store|federation|ingress-proxy|network show)/;
+/** These need a cluster from `troupe init`, a federation, a node with a real network, or an operator. */
+const UNAVAILABLE = /^(settings|upgrade|shards|store|federation|ingress-proxy|network show|chaos operator)/;
 
 test('every command with -o json prints JSON, and escapes none of its own line feeds without it', async (t) => {
   const { kubeconfig, dataDirectory } = await startTroupe(t);

@@ -1,7 +1,10 @@
 /** `troupe test-cluster`: what the command gets, and how its exit and signals pass through. */
+import { once } from 'node:events';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { get } from 'node:https';
 import path from 'node:path';
 import test from 'ava';
+import { ClusterClient } from '../../../client/cluster-client.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
@@ -102,4 +105,17 @@ test('without a Docker Engine, --runtime docker fails with one line and leaves o
   t.regex(stderr, /^troupe: no Docker Engine is reachable at .*\. Start Docker, or use --runtime simulated\n$/);
   t.deepEqual(readdirSync(run.temporary), []);
   t.true(existsSync(log));
+});
+
+test('with --watch-lag, a read shows a change before a watch does, and only the token gives access', async (t) => {
+  const run = new TestClusterRun(t, [...API_ONLY, '--watch-lag', '1m', ...WAITING]);
+  const client = await ClusterClient.connect({ kubeconfig: await run.line(0) });
+  const where = '/api/v1/namespaces/default/configmaps';
+  const watch = await client.open('GET', `${where}?watch=true`);
+  await client.json('POST', where, { body: { metadata: { name: 'a' } } });
+  for (let read = 0; read < 20; read++) await client.get(`${where}/a`);
+  t.is(watch.on('error', () => {}).read(), null);
+  const [stranger] = await once(get(`${client.server}${where}`, { rejectUnauthorized: false }), 'response');
+  t.true([401, 403].includes(stranger.resume().statusCode));
+  client.close();
 });

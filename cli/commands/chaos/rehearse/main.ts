@@ -94,6 +94,9 @@ async function answer(action: Question['action'], words: readonly string[], opti
   for (const name of options.accept ?? [])
     if (name.includes('/') && !report.namedDoubts.some((doubt) => covers(name, doubt.name)))
       stderr.line(`Warning: --accept ${name} matches no doubt of this rehearsal.`);
+  for (const name of options.allowDowntime ?? [])
+    if (!report.allowedOutages.includes(name))
+      stderr.line(`Warning: --allow-downtime ${name} matches no short outage.`);
   if (options.from !== undefined) stderr.line(`This is the cluster as it was at ${report.takenAt}.`);
   if (options.output === 'json') stdout.json(report);
   else stdout.lines(reportLines(report));

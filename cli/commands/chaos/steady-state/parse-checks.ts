@@ -50,7 +50,7 @@ export function parseChecks(value: unknown): SteadyStateCheck[] {
   return entries.map((entry, i) => parseCheck(entry, `steadyState[${i}]`));
 }
 
-function parseCheck(value: unknown, where: string): SteadyStateCheck {
+export function parseCheck(value: unknown, where: string): SteadyStateCheck {
   const all = Object.keys(fieldsByKind) as CheckDetails['kind'][];
   const [kind, ...others] = all.filter((name) => typeof value === 'object' && value !== null && name in value);
   if (!kind || others.length > 0)

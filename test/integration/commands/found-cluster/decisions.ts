@@ -221,6 +221,7 @@ export const decisions: readonly Decision[] = [
 /** These look for no cluster, and would start or install something. */
 export const notRun: readonly string[] = [
   'backup fetch-restic',
+  'chaos operator',
   'enrolment prepare',
   'enrolment run',
   'extension new',

@@ -2,7 +2,7 @@ import test from 'ava';
 import { fieldsToPrune } from '../../../../../cli/commands/k/pruned-fields.js';
 import type { ApiObject } from '../../../../../client/session.js';
 import { transferOwnership } from '../../../../../cli/commands/k/transfer-ownership.js';
-import { EMPTY } from '../../../../../schemas/apply/field-set.js';
+import { EMPTY, intersection, setOfPath } from '../../../../../schemas/apply/field-set.js';
 import { textOfSet } from '../../../../../schemas/apply/field-set-text.js';
 import type { ManagedEntry } from '../../../../../schemas/apply/managed-fields.js';
 import { kindByGvk } from '../../../../../schemas/kind-registry.js';
@@ -109,4 +109,11 @@ test('a volume of another type replaces the one with the same name', (t) => {
   t.deepEqual(after({ spec }, next), {
     kubectl: '{"f:spec":{"f:template":{"f:spec":{"f:volumes":{"k:{\\"name\\":\\"a\\"}":{"f:emptyDir":{}}}}}}}',
   });
+});
+
+test("an object that is new in a custom resource's manifest keeps what others have set in it", (t) => {
+  const live = liveObject({ spec: { tls: { secret: 'a' }, hosts: ['a'] }, last: { hosts: ['a'] } });
+  const { dropped } = fieldsToPrune(live, deployment({ tls: {}, hosts: ['b'] }), undefined);
+  t.is(textOfSet(intersection(dropped, setOfPath('f:spec', 'f:tls'))), '{}');
+  t.true(dropped.fields.get('f:spec')!.fields.has('f:hosts'));
 });

@@ -1,0 +1,5 @@
+# Holds the catalog entries, which a finalizer removes.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: catalog

@@ -1,0 +1,5 @@
+# The initial Queue.
+apiVersion: example.com/v1
+kind: Queue
+metadata: { name: orders, namespace: default }
+spec: { maxLength: 100 }

@@ -1,0 +1,91 @@
+/** The sweeps of the RabbitMQ cluster operator 1.7.0, which has the published bugs #782 and #758. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { shellWord } from '../../../../schemas/text/shell-word.js';
+import { Progress } from '../../../../server/process/progress.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
+import { goModuleSource } from '../../../harness/programs/go-modules.js';
+import { findKubernetes } from '../../../harness/programs/kubernetes/programs.js';
+import { root } from '../../../harness/source-rules.js';
+import type { Sweep } from './sweeps.js';
+
+const MODULE = 'github.com/rabbitmq/cluster-operator@v1.7.0';
+const DIRECTORY = path.join(root, 'build/operator-faults/rabbitmq');
+/** #782: the operator deletes the StatefulSet before it resizes the claims, and forgets them if it is interrupted. */
+const SMALL_CLAIM = /PersistentVolumeClaim .*requests.storage is "10Gi" instead of "15Gi"/;
+/** #758: the operator refuses to scale down only if it has seen the larger size. */
+const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/;
+/** It reads Endpoints from its cache, but no event of theirs makes it reconcile, so this condition can stay wrong. */
+const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
+const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
+
+function write(name: string, content: object): string {
+  mkdirSync(DIRECTORY, { recursive: true });
+  writeFileSync(path.join(DIRECTORY, name), JSON.stringify(content));
+  return path.join(DIRECTORY, name);
+}
+
+function applyBroker(replicas: number, storage: string): object {
+  const spec = { replicas, persistence: { storage, storageClassName: 'expandable' } };
+  const broker = { apiVersion: 'rabbitmq.com/v1beta1', kind: 'RabbitmqCluster', metadata: { name: 'shop' }, spec };
+  return { apply: write(`broker-${replicas}-${storage}.json`, broker) };
+}
+
+async function prepare(provisioning: object): Promise<[resize: string, scale: string, command: string[]]> {
+  const type = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' };
+  const expandable = { ...type, metadata: { name: 'expandable' }, allowVolumeExpansion: true, ...provisioning };
+  const setup = [path.join(await goModuleSource(MODULE), 'config/crd'), write('class.json', expandable)];
+  const env = { OPERATOR_NAMESPACE: 'kube-system', KUBE_CONFIG: '$KUBECONFIG' };
+  const resize = [applyBroker(1, '10Gi'), applyBroker(1, '15Gi'), { delete: 'rabbitmqcluster/shop' }];
+  const scale = [1, 3, 2].map((replicas) => applyBroker(replicas, '10Gi'));
+  return [
+    write('resize.json', { setup, env, steps: resize }),
+    write('scale.json', { setup, env, steps: scale }),
+    [await buildGoProgram({ module: MODULE }), '--metrics-addr=0'],
+  ];
+}
+
+export async function sweepsOnTroupe(): Promise<Sweep[]> {
+  const [resize, scale, command] = await prepare({
+    provisioner: 'troupe.dev/folder',
+    volumeBindingMode: 'WaitForFirstConsumer',
+  });
+  return [
+    {
+      title: 'RabbitMQ resizes',
+      flags: ['--scenario', resize],
+      command,
+      expected: [SMALL_CLAIM],
+      allowed: STALE_CONDITION,
+    },
+    {
+      title: 'RabbitMQ scales',
+      flags: ['--scenario', scale],
+      command,
+      expected: [OTHER_REPLICAS],
+      allowed: STALE_CONDITION,
+    },
+  ];
+}
+
+export async function sweepsOnKubernetes(): Promise<Sweep[]> {
+  const [resize, scale, command] = await prepare({ provisioner: 'example.com' });
+  const kubernetes = await findKubernetes(undefined, new Progress());
+  if (!kubernetes) throw new Error("Kubernetes' programs need Debian and micromamba");
+  const words = [process.execPath, fileURLToPath(new URL('kubernetes/main.js', import.meta.url)), kubernetes.path];
+  const program = path.join(DIRECTORY, 'kubernetes.sh');
+  writeFileSync(program, `#!/bin/sh\nexec ${words.map(shellWord).join(' ')}\n`, { mode: 0o755 });
+  const flagsOf = (scenario: string, id: string) => [
+    '--cluster-program',
+    program,
+    '--scenario',
+    scenario,
+    '--case',
+    id,
+  ];
+  return [
+    { title: 'RabbitMQ resizes on Kubernetes', flags: flagsOf(resize, RESIZING), command, expected: [SMALL_CLAIM] },
+    { title: 'RabbitMQ scales on Kubernetes', flags: flagsOf(scale, 'miss:2'), command, expected: [OTHER_REPLICAS] },
+  ];
+}

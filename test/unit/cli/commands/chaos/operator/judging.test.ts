@@ -1,0 +1,125 @@
+/** What `troupe chaos operator` learns from runs without faults, and what it then counts as a difference. */
+import test from 'ava';
+import { listCases } from '../../../../../../cli/commands/chaos/operator/cases.js';
+import { Baseline, type LearningRun } from '../../../../../../cli/commands/chaos/operator/judge/baseline.js';
+import { findDifferences } from '../../../../../../cli/commands/chaos/operator/judge/differences.js';
+import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
+import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
+import {
+  DEFAULT_TIMES,
+  type IgnoreRule,
+  type Scenario,
+  START,
+} from '../../../../../../cli/commands/chaos/operator/scenario/scenario.js';
+import type { KubeObject } from '../../../../../../schemas/meta/object.js';
+
+const aMap = (name: string, rest: object = {}, metadata: object = {}, kind = 'ConfigMap') =>
+  ({ apiVersion: 'v1', kind, metadata: { name, namespace: 'default', ...metadata }, ...rest }) as KubeObject;
+const aWrite = (object: KubeObject, step = 0) => ({ step, verb: 'create', type: 'configmaps', object }) as Write;
+const aStep = (objects: KubeObject[], hasCreated = false) => ({
+  objects,
+  hasCreated,
+  durationMs: 0,
+  silenceMs: 0,
+  watchedTypes: new Set<string>(),
+});
+const aScenario = (rest: Partial<Scenario>): Scenario => ({
+  directory: '.',
+  setup: [],
+  env: {},
+  steps: [START],
+  ignore: [],
+  ...DEFAULT_TIMES,
+  ...rest,
+});
+
+/** `objectsOf` gives the result of each of three runs. */
+function learn(objectsOf: (run: number) => KubeObject[], ignore: IgnoreRule[] = []) {
+  const runOf = (objects: KubeObject[]): LearningRun => ({
+    steps: [aStep(objects)],
+    writes: objects.map((it) => aWrite(it)),
+    refusals: [],
+  });
+  const baseline = new Baseline([0, 1, 2].map(objectsOf).map(runOf), aScenario({ ignore }));
+  return (objects: KubeObject[], isAfterDeletion = false): string => {
+    const actual = baseline.stateOf(objects);
+    const differences = findDifferences(baseline.expectedAfter(0), actual, baseline.masks);
+    if (differences.length === 0) return 'same';
+    const { type, message } = findingOf(differences, actual, isAfterDeletion);
+    return `${type}: ${message}`;
+  };
+}
+
+test('history, times, UIDs and the order of list items are no difference', (t) => {
+  const [http, dns] = [
+    { name: 'http', port: 80 },
+    { name: 'dns', port: 53 },
+  ];
+  const judge = learn(() => [
+    aMap('a', { ports: [http, dns], note: 'at 2031-05-01T00:00:00Z' }, { generation: 1, finalizers: ['x', 'y'] }),
+  ]);
+  t.is(
+    judge([
+      aMap('a', { ports: [dns, http], note: 'at 2031-05-02T10:00:00.5Z' }, { generation: 7, finalizers: ['y', 'x'] }),
+    ]),
+    'same',
+  );
+  t.regex(judge([aMap('a', { ports: [dns, { ...http, port: 81 }] })]), /ports\[http\].port is "81" instead of "80"/);
+});
+
+test('a value that varies may be any, but must exist, and that of a Secret is not shown', (t) => {
+  const aSecret = (data: object) => [aMap('a', { data }, {}, 'Secret')];
+  const judge = learn((run) => aSecret({ password: `p${run}`, user: 'me' }));
+  t.is(judge(aSecret({ password: 'other', user: 'me' })), 'same');
+  t.is(
+    judge(aSecret({ user: 'me' })),
+    'different-result: Secret default/a: .data.password is absent instead of "(hidden)"',
+  );
+});
+
+test('random keys mask their map, and a field that is only sometimes there masks nothing else', (t) => {
+  const judge = learn((run) => [
+    aMap('a', { members: { [`id${run}`]: 'up' }, status: { phase: 'Ready', ...(run === 0 && { note: 'slow' }) } }),
+  ]);
+  t.is(judge([aMap('a', { members: { id9: 'up' }, status: { phase: 'Ready' } })]), 'same');
+  t.regex(judge([aMap('a', { members: { id9: 'up' }, status: { phase: 'Failed' } })]), /status.phase/);
+});
+
+test('generated and random names are matched by their prefix, so that a second one is a duplicate', (t) => {
+  const objectsOf = (run: number) => [aMap(`job${run}aaaa`, {}, { generateName: 'job' }), aMap(`key-a${run}`)];
+  const judge = learn(objectsOf);
+  t.is(judge(objectsOf(8)), 'same');
+  t.regex(judge([...objectsOf(8), aMap('key-a9')]), /^duplicate: ConfigMap default.key-\* exists 2 times instead of 1/);
+});
+
+test('what remains after a deletion is an orphan, or waits for a finalizer', (t) => {
+  const judge = learn(() => [aMap('a')]);
+  t.regex(judge([aMap('a'), aMap('b')], true), /^orphan/);
+  t.regex(
+    judge([aMap('a'), aMap('b', {}, { deletionTimestamp: 'now', finalizers: ['x'] })], true),
+    /^stuck-finalizer.*waits for x/,
+  );
+});
+
+test('runs that disagree about an object are refused, unless it is ignored', (t) => {
+  const objectsOf = (run: number) => (run === 0 ? [aMap('a')] : [aMap('a'), aMap('b')]);
+  t.throws(() => learn(objectsOf), { message: /different objects after step 0.*ConfigMap default.b/s });
+  t.is(learn(objectsOf, [{ kind: 'ConfigMap', name: 'b', path: '' }])([aMap('a')]), 'same');
+});
+
+test('only writes that all runs share are cases, and only an update can be missed', (t) => {
+  const object = aMap('a');
+  const apply = { title: '', action: { kind: 'apply', objects: [] }, until: [] } as const;
+  const runs = [2, 3, 2].map((count) => ({
+    steps: [false, true, false, false].map((hasCreated) => aStep([object], hasCreated)),
+    writes: Array.from({ length: count }, () => aWrite(object, 1)),
+    refusals: [],
+  }));
+  const scenario = aScenario({ steps: [START, apply, apply, apply] });
+  const ofWrite = (n: number) =>
+    ['kill', 'timeout', 'fail'].map((fault) => `${fault}:1:create:configmaps/default/a:${n}`);
+  t.deepEqual(
+    listCases(new Baseline(runs, scenario), scenario).map(({ id }) => id),
+    ['miss:2', ...ofWrite(1), ...ofWrite(2)],
+  );
+});
