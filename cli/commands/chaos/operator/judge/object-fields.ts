@@ -6,16 +6,31 @@ import { isJsonObject } from '../../../../../schemas/patch/json-value.js';
 export type Fields = ReadonlyMap<string, string>;
 
 const HISTORY = new Set([
-  ...['resourceVersion', 'uid', 'generation', 'observedGeneration', 'managedFields', 'selfLink'],
-  ...['pod-template-hash', 'terminatingReplicas', 'collisionCount'],
+  'resourceVersion',
+  'uid',
+  'generation',
+  'observedGeneration',
+  'managedFields',
+  'selfLink',
+  'pod-template-hash',
+  'terminatingReplicas',
+  'collisionCount',
   'deployment.kubernetes.io/revision',
   'deprecated.daemonset.template.generation',
   'volume.kubernetes.io/selected-node',
 ]);
 /** Omitted from pods and Services, and from any status. */
 const ALLOCATED = new Set([
-  ...['nodeName', 'podIP', 'podIPs', 'hostIP', 'hostIPs', 'containerID'],
-  ...['clusterIP', 'clusterIPs', 'nodePort', 'healthCheckNodePort'],
+  'nodeName',
+  'podIP',
+  'podIPs',
+  'hostIP',
+  'hostIPs',
+  'containerID',
+  'clusterIP',
+  'clusterIPs',
+  'nodePort',
+  'healthCheckNodePort',
 ]);
 /** The order of other lists counts as history. */
 const ORDERED_LISTS = /\.(args|command)$/;

@@ -57,8 +57,8 @@ export function examinePods(
   return { ...remarks, problems: failure ? [`the next pod of ${idOf(next)} will not work: ${failure.cause}`] : [] };
 }
 
-function fitsLastApplied({ status: _, metadata: { name }, ...content }: KubeObject): boolean {
-  const object = { ...content, metadata: { name } } as KubeObject;
+function fitsLastApplied(whole: KubeObject): boolean {
+  const object = { ...whole, status: undefined, metadata: {} };
   return lastApplied(setLastApplied(object, object)) !== undefined;
 }
 
