@@ -38,6 +38,13 @@ export function listDifferences(differences: readonly Difference[]): string {
   );
 }
 
+export const plainFinding = (type: OperatorFindingType, subject: string, message: string): OperatorFinding => ({
+  type,
+  subject,
+  message,
+  differences: [],
+});
+
 /** `differences` is not empty. */
 export function findingOf(
   differences: readonly Difference[],

@@ -1,10 +1,9 @@
 /** Runs a scenario without faults. */
 import { durationText } from '../../../../../server/process/durations.js';
 import type { LearnedStep, LearningRun } from '../judge/baseline.js';
-import { findFailedCheck, findUndeleted, isBusy, quietMsOf } from './step-conditions.js';
+import { CONNECT_MS_MAX, findFailedCheck, findUndeleted, isBusy, quietMsOf } from './step-conditions.js';
 import { Trial, type TrialSettings } from './trial.js';
 
-const CONNECT_MS_MAX = 60_000;
 /** Besides the scenario's `quiet`. */
 const STEP_MS_MAX = 120_000;
 /** A pod may never become ready, and an operator may never report a generation that it refuses. */

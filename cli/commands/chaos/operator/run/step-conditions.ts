@@ -12,6 +12,7 @@ import type { Step } from '../scenario/scenario.js';
 import { killGroup } from './kill-group.js';
 import type { Trial } from './trial.js';
 
+export const CONNECT_MS_MAX = 60_000;
 const CHECK_MS_MAX = 60_000;
 
 function isUnderWay(object: KubeObject): boolean {
