@@ -18,6 +18,8 @@ const change = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simula
 const search = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-search');
 const manifest = (file: string) =>
   mutatorOf('rehearsal', `cli/commands/chaos/rehearse/apply/${file}.js`, 'unit/simulator/rehearsal-changes');
+const operator = (file: string) =>
+  mutatorOf('operator', `cli/commands/chaos/operator/${file}.js`, 'unit/cli/commands/chaos/operator/judging');
 
 export const chaosMutations = [
   fault('it strikes another pod', 'one.uid === uid &&', 'true ||'),
@@ -54,4 +56,8 @@ export const chaosMutations = [
   search('frozen pods take no room', ',...ballast]', ']'),
   search('frozen pods repel none', '=>interact(', '=>false&&('),
   search('frozen pods are never preempted', '&&mayPreemptFrozen)', '&&false)'),
+  operator('judge/differences')('a masked value may be absent', 'wanted.has(path) && found.has(path) &&', ''),
+  operator('judge/baseline')('runs may disagree about objects', 'if (disputed)', 'if (false)'),
+  operator('cases')('a creation can be missed', '!runs[0].steps[step].hasCreated', 'true'),
+  operator('cases')('a write of one run is a case', 'Math.min(OCCURRENCES_MAX, ', 'Math.max('),
 ];
