@@ -4,6 +4,7 @@ import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step
 import { describeField, findChangedFields } from '../../../cli/commands/chaos/rehearse/apply/changed-fields.js';
 import { findCustomChanges } from '../../../cli/commands/chaos/rehearse/apply/custom-changes.js';
 import { judgeCustomUpdate } from '../../../cli/commands/chaos/rehearse/apply/field-rules.js';
+import { readOriginals } from '../../../cli/commands/chaos/rehearse/apply/read-originals.js';
 import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
 import { deleteStep } from '../../../cli/commands/chaos/rehearse/steps.js';
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
@@ -390,4 +391,10 @@ test.serial("an Ingress's unknown class is a doubt, and a dropped rule is named"
   const cluster = aShop(routed('a.test'), anObject('networking.k8s.io/v1', 'IngressClass', { name: 'other' }));
   t.regex(await apply([routed('a.test', 'ngnix')], cluster), /is unknown.*IngressClass ngnix/);
   t.regex(await apply([routed('b.test', 'other')], cluster), /no harm found.*no longer has a rule for a.test\//);
+});
+
+test("a live object gets the kind that the items of Kubernetes' lists lack", async (t) => {
+  const client = { json: async () => ({ metadata: {}, items: [{ metadata: inShop('web') }] }) };
+  const { originals } = await readOriginals(client as never, [config()], 'shop');
+  t.like(originals.get('configmaps shop/web'), { apiVersion: 'v1', kind: 'ConfigMap' });
 });

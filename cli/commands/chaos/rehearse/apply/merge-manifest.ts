@@ -34,7 +34,7 @@ const SHARED_MAPS = ['f:labels', 'f:annotations'].map((name) => setOfPath('f:met
 const decode = (definition: KindDefinition, value: object, mode: 'Strict' | 'Ignore') =>
   decodeObject(Buffer.from(JSON.stringify(value)), json, definition, mode).object as KubeObject;
 
-/** Returns a live object in the form of `mergeManifest`'s result. The items of a list have no kind. */
+/** Returns a live object in the form of `mergeManifest`'s result. */
 export function normalize(definition: KindDefinition, live: KubeObject, { apiVersion, kind }: ApiObject): KubeObject {
   const object = decode(definition, { ...live, apiVersion, kind }, 'Ignore');
   definition.applyDefaults(object);

@@ -3,6 +3,7 @@ import { type ClusterClient, ServerError } from '../../../../../client/cluster-c
 import { pathOf, type ResourceType, ResourceTypes } from '../../../../../client/resource-types.js';
 import type { ApiObject } from '../../../../../client/session.js';
 import { kindByType, kindOfObject } from '../../../../../schemas/kind-registry.js';
+import { apiVersionOf } from '../../../../../schemas/meta/group-version.js';
 import { keyOf, type KubeObject } from '../../../../../schemas/meta/object.js';
 import { originalIdOf, type Source } from '../source.js';
 import { listObjects } from '../take-copy.js';
@@ -41,7 +42,8 @@ export async function readOriginals(
         `metadata.name=${name}`,
       ))
         if (object.metadata.name === name) found = object;
-      originals.set(id, found);
+      // Kubernetes' lists do not repeat the kind in their items.
+      originals.set(id, found && { ...found, apiVersion: apiVersionOf(type), kind: type.kind });
     } catch (error) {
       if (!(error instanceof ServerError && UNREADABLE.includes(error.status.code ?? 0))) throw error;
     }
