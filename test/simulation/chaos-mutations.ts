@@ -33,7 +33,7 @@ export const chaosMutations = [
   fault('their number has no limit', '>= FAULTS_PER_POD_MAX', '< 0'),
   fault('a freeze does not wait for a start', 'worker.isStartingOrStopping', 'false'),
   gap('an unreadable type is ignored', '"some types could not be read")', '"")&&false'),
-  gap('a webhook is ignored', '=>matchesHook(', '=>false&&('),
+  gap('a webhook is ignored', '=>matchesHook(hook,write', '=>false&&(hook,write'),
   gap("a Secret's key is assumed to exist", 'if(this.#existing.has(entryText(', 'if(true||(entryText('),
   gap('another scheduler is ignored', 'doubt("scheduler"', 'false&&(""'),
   gap('other victims of a preemption are ignored', 'this.runDoubts.push(OTHER_VICTIMS)', '0'),

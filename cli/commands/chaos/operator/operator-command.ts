@@ -21,8 +21,8 @@ const collect = (text: string, before: readonly string[] | undefined) => collect
 
 export function addOperatorTest(chaos: Command): void {
   const shown = [
-    'operator --crds config/crd/bases --sample config/samples/shop.yaml -- ./bin/manager',
-    'operator --scenario resize.yaml --jobs 4 --budget 10m -- ./bin/manager --metrics-bind-address=0',
+    'operator --crds config/crd/bases --sample shop.yaml -- bin/manager',
+    'operator --scenario resize.yaml --jobs 4 -- bin/manager',
   ];
   chaos
     .command('operator')
