@@ -12,7 +12,7 @@ interface Rule {
 
 /** A webhook, or the `matchConstraints` of a policy. */
 export interface Hook {
-  /** Of its configuration or policy. */
+  /** The kind of its configuration or policy. */
   readonly kind: string;
   readonly name: string;
   readonly rules?: readonly Rule[];

@@ -54,7 +54,7 @@ export interface ObjectStep extends Remarks {
   readonly title: string;
   /** Those of the copied types. For `apply`, they are already merged with the existing objects. */
   readonly objects: readonly KubeObject[];
-  /** Of all types, by object. */
+  /** The writes to all types, by object. */
   readonly writes: Readonly<Record<string, Write>>;
   /** The keys after the step, as far as they are known, by `ConfigMap namespace/name` and `Secret namespace/name`. */
   readonly keys: Readonly<Record<string, readonly string[]>>;

@@ -9,7 +9,7 @@ import { declaredPortsOf, templateOf } from '../model/templates.js';
 export interface Profile {
   readonly namespace: string;
   readonly labels: readonly Labels[];
-  /** Of affinity, anti-affinity and spread constraints. They ignore namespaces, and so err towards a match. */
+  /** The selectors of affinity and spread constraints. They ignore namespaces, and so err towards a match. */
   readonly selectors: readonly LabelPredicate[];
   readonly hasHostPorts: boolean;
   readonly hasClaims: boolean;

@@ -10,7 +10,7 @@ import { SpareRoom } from './spare-room.js';
 export const [ZONE, HOST] = ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'];
 /** Each failure takes three runs, so more would take too long in a large cluster. */
 const FAILURES_MAX = 500;
-/** Of the failures that can only leave workloads short of replicas, which does not decide the verdict. */
+/** The limit for failures that can only leave workloads short of replicas, which does not decide the verdict. */
 const LESSER_FAILURES_MAX = 50;
 
 export interface Failure {

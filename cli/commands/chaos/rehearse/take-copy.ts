@@ -17,7 +17,7 @@ import { Sanitizer } from './sanitizer.js';
 
 /** What fits in the memory of the simulation's thread. */
 const COUNTS_MAX = { nodes: 2_000, pods: 15_000, objects: 60_000 };
-/** Of each type. No controller holds these, so they cost little. */
+/** The limit for each type. No controller holds these, so they cost little. */
 const OPTIONAL_OBJECTS_MAX = 50_000;
 const REQUIRED_TYPES = ['nodes', 'namespaces', 'pods'];
 const WHOLE_CLUSTER = 'Ask an administrator for a saved copy (--from), or for access to all nodes and namespaces';

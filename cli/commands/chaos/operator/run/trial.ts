@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterClient } from '../../../../../client/cluster-client.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
-import { Story } from '../../../../../simulator/extension/findings/story.js';
+import { nameOf, Story } from '../../../../../simulator/extension/findings/story.js';
 import { ApiProxy } from '../../../test-cluster/proxy/api-proxy.js';
 import { Watchdog } from '../../../test-cluster/watchdog.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -20,6 +20,9 @@ const POLL_MS = 100;
 const WATCHES_OPENED_MS = 500;
 /** One that opens none may poll. */
 const WITHOUT_WATCH_MS = 10_000;
+const USED_KINDS = ['Pod', 'PersistentVolumeClaim', 'Deployment', 'StatefulSet'];
+/** kind has its provisioner in the second. */
+const SYSTEM_NAMESPACES = ['kube-system', 'local-path-storage'];
 
 export interface TrialSettings {
   readonly scenario: Scenario;
@@ -91,6 +94,7 @@ export class Trial {
         () => trial.operator.kill(),
       );
       await trial.mirror.update();
+      requireUnused(trial.mirror.objects);
       await applyObjects(trial, settings.scenario.setup).catch(explain('the setup'));
       trial.story.begin();
       return await work(trial);
@@ -163,6 +167,15 @@ export class Trial {
         .json('PATCH', where, { body: releaseOf(lock), contentType: 'application/merge-patch+json' })
         .catch(() => {});
   }
+}
+
+/** A scenario overwrites and deletes objects, and a `--cluster-program` may print the wrong kubeconfig. */
+function requireUnused(objects: readonly KubeObject[]): void {
+  const isOfUser = ({ kind, metadata: { namespace = '' } }: KubeObject): boolean =>
+    USED_KINDS.includes(kind) && !SYSTEM_NAMESPACES.includes(namespace);
+  const found = objects.find(isOfUser);
+  if (found)
+    throw new Error(`the cluster is not empty: it has ${nameOf(found)}. --cluster-program must start a new one`);
 }
 
 /** The API server has refused what the scenario does. */

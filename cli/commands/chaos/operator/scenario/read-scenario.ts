@@ -111,7 +111,7 @@ function parseIgnoreRule(value: unknown, where: string): IgnoreRule {
   };
 }
 
-/** Of a directory that kubebuilder has made, it reads `bases/` instead of the kustomization. */
+/** In a kubebuilder directory, it reads `bases/` instead of the kustomization. */
 async function readObjects(fileOrDirectory: string, where: string): Promise<ApiObject[]> {
   try {
     const sources = [fileOrDirectory, ...[path.join(fileOrDirectory, 'bases')].filter((it) => existsSync(it))];

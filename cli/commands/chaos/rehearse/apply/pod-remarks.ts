@@ -28,7 +28,7 @@ interface PodRemarks {
   readonly warnings: readonly string[];
 }
 
-/** Of a ConfigMap or a Secret. */
+/** Returns the keys of a ConfigMap or a Secret. */
 export const keysOf = ({ data, binaryData, stringData }: KubeObject): string[] =>
   Object.keys({ ...data, ...binaryData, ...stringData });
 

@@ -20,7 +20,7 @@ const LOAD_MS = 45_000;
 const REQUEST_INTERVAL_MS = 100;
 /** Fewer failures in a row can come from one connection to a stopping pod. */
 const OUTAGE_REQUESTS = 3;
-/** Of 30 mistakes, 20. */
+/** At least 20 of 30 mistakes. */
 const FOUND_SHARE_MIN = 2 / 3;
 const VERDICTS = ['safe', 'harm', 'unknown'];
 
