@@ -20,7 +20,26 @@ rules:
   - apiGroups: ["", networking.k8s.io]
     resources: [services, ingresses, networkpolicies]
     verbs: [list]
-  # `apply` compares each manifest, except a Secret, with its object. Add the custom resources that your manifests have.
-  - apiGroups: [autoscaling, batch, networking.k8s.io, rbac.authorization.k8s.io, apiextensions.k8s.io]
-    resources: [horizontalpodautoscalers, cronjobs, ingressclasses, roles, rolebindings, clusterroles, clusterrolebindings, customresourcedefinitions]
+  # `apply` compares each manifest, except a Secret, with its object, and finds what a Helm upgrade would delete.
+  - apiGroups: [""]
+    resources: [endpoints, podtemplates]
+    verbs: [list]
+  # Add the groups of your cluster's custom resources.
+  - apiGroups:
+      - admissionregistration.k8s.io
+      - apiextensions.k8s.io
+      - apiregistration.k8s.io
+      - autoscaling
+      - batch
+      - certificates.k8s.io
+      - coordination.k8s.io
+      - discovery.k8s.io
+      - flowcontrol.apiserver.k8s.io
+      - gateway.networking.k8s.io
+      - networking.k8s.io
+      - rbac.authorization.k8s.io
+      - resource.k8s.io
+      - storage.k8s.io
+      - storagemigration.k8s.io
+    resources: ["*"]
     verbs: [list]

@@ -84,6 +84,6 @@ export class SettledCluster {
       objects[definition.type]?.push(sanitizer.sanitize(definition, object));
     }
     const copy = { takenAt: '2031-05-02T00:00:00Z', isTroupe: false, unreadable: [], objects };
-    return { copy, namespace: 'shop', sanitizer, originals };
+    return { copy, namespace: 'shop', sanitizer, originals, releaseObjects: { objects: [], unlisted: [] } };
   }
 }

@@ -210,6 +210,34 @@ test.serial('a custom resource is compared without its defaults, and an unserved
   t.regex((await asReader('apply', '-f', write('route.json', route('/')))).stdout, /is unknown.*was not read/s);
 });
 
+test.serial('a Helm upgrade that drops a Role, a custom resource or a used Secret names it', async (t) => {
+  const ofRelease = (name: string) => ({
+    ...inShop(name),
+    labels: { 'app.kubernetes.io/managed-by': 'Helm' },
+    annotations: { 'meta.helm.sh/release-name': 'mail', 'meta.helm.sh/release-namespace': 'shop' },
+  });
+  const container = { envFrom: [{ secretRef: { name: 'login' } }] };
+  const workload = { ...anApp('mail', { replicas: 0, container }), metadata: ofRelease('mail') };
+  const role = anObject(RBAC, 'Role', ofRelease('mail'));
+  const route = anObject('example.com/v1', 'Route', ofRelease('mail'));
+  for (const object of [workload, role, route]) await troupe.kubectl.apply(object);
+  async function doubtsOf(items: object[], ...flags: string[]): Promise<string[]> {
+    const manifests = write('mail.json', { apiVersion: 'v1', kind: 'List', items });
+    return JSON.parse((await runRehearse('apply', '-f', manifests, '-o', 'json', ...flags)).stdout).doubts;
+  }
+  const admin = ['--kubeconfig', troupe.kubeconfig];
+  t.deepEqual(await doubtsOf([workload, role, route], ...admin, '--accept', 'secret'), []);
+  const [dropped, secret] = await doubtsOf([workload], ...admin);
+  t.regex(dropped!, /would delete .*shop.role.mail/);
+  t.regex(dropped!, /would delete .*shop.route.mail/);
+  t.regex(secret!, /^Secret shop.login is in use and not in the manifests/);
+  t.deepEqual(await doubtsOf([workload, role], '--kubeconfig', file('reader'), '--accept', 'secret'), [
+    'a Helm upgrade may delete objects of types that could not be listed: routes.example.com',
+  ]);
+  await asReader('save', file('mail-copy'));
+  t.regex((await doubtsOf([workload], '--from', file('mail-copy'))).join(), /types that a saved copy lacks/);
+});
+
 test.serial('a type that may not be listed is named, and makes the result unknown', async (t) => {
   const [api, where] = [rawApi(troupe.kubeconfig), `/apis/${RBAC}/clusterroles/rehearsal`];
   await api('PUT', where, JSON.stringify((await api('GET', where)).body).replaceAll('"limitranges",', ''));

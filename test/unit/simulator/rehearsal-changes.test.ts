@@ -335,6 +335,9 @@ test.serial('what a Helm upgrade would delete or refuse is a doubt', async (t) =
   t.regex(await apply([config(), service()], cluster), /no harm found\./);
   t.regex(await apply([config()], cluster), /is unknown.*would delete.*: shop.service.web \[release.shop.web\]/);
   t.regex(await apply([config(), service(), account()], cluster), /is unknown.*would refuse.*serviceaccount.web/);
+  const labels = { 'app.kubernetes.io/managed-by': 'Helm', 'app.kubernetes.io/instance': 'web' };
+  const renamed = anObject('v1', 'ConfigMap', { ...inShop('renamed'), labels });
+  t.regex(await apply([renamed], cluster), /is unknown.*would delete.*: shop.configmap.web, shop.service.web/);
   liveService!.metadata.annotations!['helm.sh/resource-policy'] = 'keep';
   const entry = (manager: string, operation: string, fieldsV1: object) => ({
     manager,

@@ -11,7 +11,9 @@ import type { Report } from '../../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
 import { readManifests } from '../../k/manifests.js';
 import { applyStep } from './apply/apply-step.js';
+import { releaseOf } from './apply/helm-upgrade.js';
 import { readOriginals } from './apply/read-originals.js';
+import { readReleaseObjects } from './apply/read-releases.js';
 import { formatCopy, readCopy } from './copy-file.js';
 import { formatExperiment } from './experiment.js';
 import { checkOutputs, resolve, write } from './output-files.js';
@@ -120,11 +122,14 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
   }
   const client = await ClusterClient.connect(options, { retry: 'throttled' });
   const base = { namespace: namespace ?? client.namespace, sanitizer: new Sanitizer() };
-  const read = async () => ({
-    ...base,
-    copy: await takeCopy(client, new SystemClock(), base.sanitizer),
-    ...(await readOriginals(client, manifests, base.namespace)),
-  });
+  async function read(): Promise<Source> {
+    const copy = await takeCopy(client, new SystemClock(), base.sanitizer);
+    const { originals, types } = await readOriginals(client, manifests, base.namespace);
+    const known = [...originals.values(), ...Object.values(copy.objects).flat()];
+    const hasRelease = manifests.length > 0 && known.some((object) => object && releaseOf(object));
+    const releaseObjects = hasRelease ? await readReleaseObjects(client, copy) : undefined;
+    return { ...base, copy, originals, types, releaseObjects };
+  }
   return new Progress().step('Copying the cluster', read).finally(() => client.close());
 }
 

@@ -16,10 +16,21 @@ export interface Source {
   readonly originals: ReadonlyMap<string, KubeObject | undefined>;
   /** The types that the cluster serves, if a manifest has one that is not built in. */
   readonly types?: Pick<ResourceTypes, 'find'> | undefined;
+  /** Read only for manifests, from a cluster that has a Helm release. */
+  readonly releaseObjects?: ReleaseObjects | undefined;
 }
 
-export const originalIdOf = ({ plural, group }: ResourceType, key: string): string =>
-  `${group ? `${plural}.${group}` : plural} ${key}`;
+/** What Helm has installed, of the types that a copy lacks. */
+export interface ReleaseObjects {
+  /** Only their metadata. */
+  readonly objects: readonly KubeObject[];
+  /** The types whose list was refused or has failed. */
+  readonly unlisted: readonly string[];
+}
+
+export const typeNameOf = ({ plural, group }: ResourceType): string => (group ? `${plural}.${group}` : plural);
+
+export const originalIdOf = (type: ResourceType, key: string): string => `${typeNameOf(type)} ${key}`;
 
 export const findInCopy = (copy: ClusterCopy, type: string, key: string): KubeObject | undefined =>
   objectsOf(copy, type).find((object) => keyOfObject(object) === key);

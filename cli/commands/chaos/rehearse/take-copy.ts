@@ -21,7 +21,7 @@ const COUNTS_MAX = { nodes: 2_000, pods: 15_000, objects: 60_000 };
 const OPTIONAL_OBJECTS_MAX = 50_000;
 const REQUIRED_TYPES = ['nodes', 'namespaces', 'pods'];
 const WHOLE_CLUSTER = 'Ask an administrator for a saved copy (--from), or for access to all nodes and namespaces';
-const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
+export const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
 
 interface Page {
   readonly items: readonly KubeObject[] | null;
@@ -87,13 +87,13 @@ export async function* listObjects(
   client: ClusterClient,
   where: string,
   accept: string,
-  fieldSelector?: string,
+  selectors: { readonly fieldSelector?: string; readonly labelSelector?: string } = {},
 ): AsyncGenerator<KubeObject> {
   let next: string | undefined;
   do {
     const page: Page = await client.json('GET', where, {
       accept,
-      query: { limit: '500', continue: next, fieldSelector },
+      query: { limit: '500', continue: next, ...selectors },
     });
     yield* page.items ?? [];
     next = page.metadata.continue;

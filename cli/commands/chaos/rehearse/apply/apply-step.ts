@@ -14,7 +14,7 @@ import {
   type Warning,
   type Write,
 } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
-import { type Doubt, doubt, present } from '../../../../../simulator/rehearsal/model/doubts.js';
+import { type Doubt, doubt } from '../../../../../simulator/rehearsal/model/doubts.js';
 import { templateOf } from '../../../../../simulator/rehearsal/model/templates.js';
 import { COPIED_FIELDS } from '../copied-fields.js';
 import { findInCopy, originalIdOf, type Source } from '../source.js';
@@ -29,7 +29,7 @@ import {
   judgeUpdate,
   listImages,
 } from './field-rules.js';
-import { findConflicts, findReleaseDoubts } from './helm-upgrade.js';
+import { type Applied, findConflicts, findReleaseDoubts } from './helm-upgrade.js';
 import { findUserChanges, mergeManifest, normalize, validateMerged, validateSecret } from './merge-manifest.js';
 import { type Change, examinePods, keysOf, listApiWarnings } from './pod-remarks.js';
 
@@ -48,8 +48,8 @@ class StepBuilder {
   readonly #problems: string[] = [];
   readonly #doubts: Doubt[] = [];
   readonly #untried: Untried[] = [];
-  /** The IDs of the originals that the manifests name. */
-  readonly #seen = new Set<string>();
+  /** By the ID of the original. */
+  readonly #applied = new Map<string, Applied>();
 
   constructor(
     private readonly source: Source,
@@ -68,9 +68,11 @@ class StepBuilder {
     const manifest = { ...given, metadata: { ...metadata, ...(namespace && { namespace }) } } as KubeObject;
     const name = `${manifest.kind} ${keyOfObject(manifest)}`;
     const id = type ? originalIdOf(type, keyOfObject(manifest)) : `${manifest.apiVersion} ${name}`;
-    if (this.#seen.has(id))
+    if (this.#applied.has(id))
       this.#doubt('object', manifest, `the merge of several manifests of ${name} is not simulated`);
-    this.#seen.add(id);
+    const { originals, copy } = this.source;
+    const live = originals.get(id) ?? (definition && findInCopy(copy, definition.type, keyOfObject(manifest)));
+    this.#applied.set(id, { manifest, live });
     try {
       if (!type) this.#addUnserved(manifest);
       else if (!definition) this.#addCustom(type, manifest, id);
@@ -99,8 +101,7 @@ class StepBuilder {
       ];
       warnings.push(...texts.map((text) => ({ object: idOf(next), text })));
     }
-    const existing = present([...this.#seen].map((id) => this.source.originals.get(id)));
-    this.#doubts.push(...findReleaseDoubts(existing, this.source.copy));
+    this.#doubts.push(...findReleaseDoubts([...this.#applied.values()], this.source));
     const remarks = { problems: this.#problems, doubts: this.#doubts, untried: this.#untried, warnings };
     return { action: 'apply', title, objects, writes: this.#writes, keys: this.#keys, ...remarks };
   }

@@ -5,52 +5,96 @@ import { intersection, isEmpty } from '../../../../../schemas/apply/field-set.js
 import { valuesOf } from '../../../../../schemas/apply/kind-fields.js';
 import { readClientManagedFields } from '../../../../../schemas/apply/managed-fields.js';
 import { ownFieldsOf } from '../../../../../schemas/apply/own-fields.js';
-import { controllerOf, type KubeObject } from '../../../../../schemas/meta/object.js';
-import { type ClusterCopy, idOf } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
-import { type Doubt, doubt } from '../../../../../simulator/rehearsal/model/doubts.js';
+import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../../../../../schemas/meta/object.js';
+import { idOf } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
+import { type Doubt, doubt, present } from '../../../../../simulator/rehearsal/model/doubts.js';
+import type { ReleaseObjects, Source } from '../source.js';
 import { findInstallers } from './merge-manifest.js';
-import type { Change } from './pod-remarks.js';
+import { type Change, listUsedNames } from './pod-remarks.js';
 
 const NAMES_MAX = 10;
 
 /** As `namespace/name`. */
-function releaseOf({ metadata: { annotations = {} } }: KubeObject): string | undefined {
+export function releaseOf({ metadata: { annotations = {} } }: KubeObject): string | undefined {
   const name = annotations['meta.helm.sh/release-name'];
   return name && `${annotations['meta.helm.sh/release-namespace']}/${name}`;
 }
 
-function nameAll(objects: readonly KubeObject[]): string {
-  const rest = objects.length - NAMES_MAX;
-  return objects.slice(0, NAMES_MAX).map(idOf).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+function nameAll(names: readonly string[]): string {
+  const rest = names.length - NAMES_MAX;
+  return names.slice(0, NAMES_MAX).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 }
 
 /** A Deployment's ReplicaSets inherit its annotations. */
 const isDeletedWithRelease = (object: KubeObject): boolean =>
   !controllerOf(object) && object.metadata.annotations?.['helm.sh/resource-policy'] !== 'keep';
 
-/**
- * `existing` are the live objects of the manifests. These are doubts and not harm, because the manifests may be only a
- * part of the chart, for kubectl.
- */
-export function findReleaseDoubts(existing: readonly KubeObject[], copy: ClusterCopy): Doubt[] {
-  const applied = new Set(existing.map(idOf));
-  const releases = [...new Set(existing.flatMap((object) => releaseOf(object) ?? []))];
-  const omitted = Object.values(copy.objects)
-    .flat()
-    .filter((object) => isDeletedWithRelease(object) && !applied.has(idOf(object)));
+/** Kinds of different API groups may have the same name. */
+const identityOf = (object: KubeObject): string => `${object.apiVersion.split('/').at(-2) ?? ''} ${idOf(object)}`;
+
+/** An object of the manifests, with its namespace. */
+export interface Applied {
+  readonly manifest: KubeObject;
+  readonly live: KubeObject | undefined;
+}
+
+/** The release that a chart's conventional labels name. It finds an upgrade that renames all of its objects. */
+function labelledReleaseOf({ metadata: { namespace, labels } }: KubeObject): string | undefined {
+  const manager = labels?.['app.kubernetes.io/managed-by'] ?? labels?.['heritage'];
+  const name = labels?.['app.kubernetes.io/instance'] ?? labels?.['release'];
+  return manager === 'Helm' && name ? `${namespace}/${name}` : undefined;
+}
+
+/** These are doubts and not harm, because the manifests may be only a part of the chart, for kubectl. */
+export function findReleaseDoubts(applied: readonly Applied[], { copy, releaseObjects }: Source): Doubt[] {
+  const existing = present(applied.map(({ live }) => live));
+  const manifests = applied.map(({ manifest }) => manifest);
+  const installed = [...Object.values(copy.objects).flat(), ...(releaseObjects?.objects ?? [])];
+  const labelled = new Set(present(manifests.map(labelledReleaseOf)));
+  const renamed = present(installed.map(releaseOf)).filter((release) => labelled.has(release));
+  const releases = [...new Set([...present(existing.map(releaseOf)), ...renamed])];
+  if (releases.length === 0) return [];
+  const identities = new Set(manifests.map(identityOf));
+  const omitted = installed.filter((object) => isDeletedWithRelease(object) && !identities.has(identityOf(object)));
   // Helm installs the directory crds/ without its annotations.
   const foreign = existing.filter((object) => !releaseOf(object) && object.kind !== 'CustomResourceDefinition');
-  return releases.flatMap((release) => {
+  const doubts = releases.flatMap((release) => {
     const dropped = omitted.filter((object) => releaseOf(object) === release);
     const ofRelease = (objects: readonly KubeObject[], text: string): Doubt[] =>
       objects.length > 0
-        ? [doubt('release', release, `a Helm upgrade of ${release} ${text}: ${nameAll(objects)}`)]
+        ? [doubt('release', release, `a Helm upgrade of ${release} ${text}: ${nameAll(objects.map(idOf))}`)]
         : [];
     return [
       ...ofRelease(dropped, 'would delete what the manifests lack'),
       ...ofRelease(foreign, 'would refuse objects that exist outside the release'),
     ];
   });
+  return [...doubts, ...doubtUnlistedTypes(releaseObjects), ...doubtOmittedSecrets(manifests)];
+}
+
+function doubtUnlistedTypes(releaseObjects: ReleaseObjects | undefined): Doubt[] {
+  if (releaseObjects?.unlisted.length === 0) return [];
+  const types = releaseObjects
+    ? `could not be listed: ${nameAll(releaseObjects.unlisted)}`
+    : 'a saved copy lacks, such as Roles and custom resources';
+  return [doubt('unreadable', 'release', `a Helm upgrade may delete objects of types that ${types}`)];
+}
+
+/** The keys of the Secrets that the pods or the Ingress of a manifest use. */
+function listUsedSecrets(manifest: KubeObject): string[] {
+  const { namespace = '' } = manifest.metadata;
+  const tls = manifest.kind === 'Ingress' ? (manifest as ApiObject)['spec']?.tls : undefined;
+  const certificates = Array.isArray(tls) ? present(tls.map((entry) => entry?.secretName)) : [];
+  return [...listUsedNames('Secret', manifest, namespace), ...certificates].map((name) => keyOf(namespace, name));
+}
+
+/** Only a Secret's own annotations say whether it belongs to a release. */
+function doubtOmittedSecrets(manifests: readonly KubeObject[]): Doubt[] {
+  const applied = new Set(manifests.filter(({ kind }) => kind === 'Secret').map(keyOfObject));
+  const text = 'is in use and not in the manifests, so a Helm upgrade deletes it if it belongs to the release';
+  return [...new Set(manifests.flatMap(listUsedSecrets))]
+    .filter((key) => !applied.has(key))
+    .map((key) => doubt('secret', key, `Secret ${key} ${text}`));
 }
 
 /** Helm 4 and server-side apply refuse to change a field that another manager has set, unless they are forced to. */

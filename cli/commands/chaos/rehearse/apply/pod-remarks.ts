@@ -33,9 +33,20 @@ export const keysOf = ({ data, binaryData, stringData }: KubeObject): string[] =
   Object.keys({ ...data, ...binaryData, ...stringData });
 
 /** As `ConfigMap/namespace/name` and `Secret/namespace/name`. */
-export function configOf(object: KubeObject, namespace: string | undefined): Set<string> {
+function configOf(object: KubeObject, namespace: string | undefined): Set<string> {
   const spec = templateOf(object)?.spec;
   return spec ? referencedConfig({ metadata: { namespace }, spec } as Pod) : new Set();
+}
+
+/** Returns nothing for a manifest that is too malformed for this, which its validation reports. */
+export function listUsedNames(kind: 'ConfigMap' | 'Secret', manifest: object, namespace: string): string[] {
+  try {
+    const keys = [...configOf(manifest as KubeObject, namespace)];
+    return keys.filter((key) => key.startsWith(`${kind}/`)).map((key) => key.split('/')[2]!);
+  } catch (error) {
+    if (error instanceof TypeError) return [];
+    throw error;
+  }
 }
 
 /** Attaches the prediction for a changed template to `sanitized`, whose pods inherit it in a run. */

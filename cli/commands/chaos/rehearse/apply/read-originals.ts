@@ -7,20 +7,9 @@ import { apiVersionOf } from '../../../../../schemas/meta/group-version.js';
 import { keyOf, type KubeObject } from '../../../../../schemas/meta/object.js';
 import { originalIdOf, type Source } from '../source.js';
 import { listObjects } from '../take-copy.js';
-import { configOf } from './pod-remarks.js';
+import { listUsedNames } from './pod-remarks.js';
 
 const UNREADABLE = [400, 403, 404, 405];
-
-/** Returns nothing for a manifest that is too malformed for this, which its validation reports. */
-function listUsedConfigMaps(manifest: ApiObject, namespace: string): string[] {
-  try {
-    const keys = [...configOf(manifest as KubeObject, namespace)];
-    return keys.filter((key) => key.startsWith('ConfigMap/')).map((key) => key.split('/')[2]!);
-  } catch (error) {
-    if (error instanceof TypeError) return [];
-    throw error;
-  }
-}
 
 export async function readOriginals(
   client: ClusterClient,
@@ -35,12 +24,9 @@ export async function readOriginals(
     if (originals.has(id) || id.startsWith('secrets ')) return;
     try {
       let found: KubeObject | undefined;
-      for await (const object of listObjects(
-        client,
-        pathOf(type, namespace),
-        'application/json',
-        `metadata.name=${name}`,
-      ))
+      for await (const object of listObjects(client, pathOf(type, namespace), 'application/json', {
+        fieldSelector: `metadata.name=${name}`,
+      }))
         if (object.metadata.name === name) found = object;
       // Kubernetes' lists do not repeat the kind in their items.
       originals.set(id, found && { ...found, apiVersion: apiVersionOf(type), kind: type.kind });
@@ -54,7 +40,7 @@ export async function readOriginals(
     const [definition, namespace] = [kindOfObject(manifest), named || defaultNamespace];
     const type = definition ?? types?.find(manifest.apiVersion, manifest.kind);
     if (type && name) await read(type, namespace, name);
-    for (const used of definition ? listUsedConfigMaps(manifest, namespace) : [])
+    for (const used of definition ? listUsedNames('ConfigMap', manifest, namespace) : [])
       await read(kindByType('configmaps')!, namespace, used);
   }
   return { originals, types };
