@@ -5,7 +5,7 @@ import { typeTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import { parseClaim } from '../../runtime/snapshots/redis/redis-rows.js';
 import type { RoleProcess } from '../../test/harness/cluster/cluster-processes.js';
 import { median } from '../harness/distribution.js';
-import { type Figure, ms } from '../harness/report.js';
+import { type Benchmark, type Figure, ms } from '../harness/report.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
 import { GrowingCluster } from '../scale-out/growing-cluster.js';
@@ -18,29 +18,31 @@ interface Cost {
   readonly bytes: number;
 }
 
-const PODS = Number(process.env['BENCH_PODS'] ?? 10_000);
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const PODS_PER_NODE = 100;
 /** Hosts drop the routes that they no longer need after 10 s. */
 const SETTLE_MS = 12_000;
 const FIRST_NAMESPACE = `/api/v1/namespaces/${NAMESPACES[0]}/pods`;
 
-export async function takeover(say: Say): Promise<readonly Figure[]> {
-  const cluster = await GrowingCluster.start(Math.ceil(PODS / PODS_PER_NODE) + 4 * ROUNDS);
+export const takeover: Benchmark = (say) => measure(Number(process.env['BENCH_PODS'] ?? 10_000), say);
+export const largeTakeover: Benchmark = (say) => measure(100_000, say);
+
+async function measure(pods: number, say: Say): Promise<readonly Figure[]> {
+  const cluster = await GrowingCluster.start(Math.ceil(pods / PODS_PER_NODE) + 4 * ROUNDS);
   try {
     await cluster.growTo(4, 1);
-    return [...(await measureTakeovers(cluster, say)), await measureFirstList(cluster)];
+    return [...(await measureTakeovers(cluster, pods, say)), await measureFirstList(cluster, pods)];
   } finally {
     await cluster.stop();
   }
 }
 
-async function measureTakeovers(cluster: GrowingCluster, say: Say): Promise<Figure[]> {
+async function measureTakeovers(cluster: GrowingCluster, pods: number, say: Say): Promise<Figure[]> {
   const connection = await H2Connection.open(cluster.targets[0]!);
   try {
-    say(`starting ${PODS} pods`);
+    say(`starting ${pods} pods`);
     await createNamespaces(connection);
-    await rollOut(connection, 'base', Math.ceil(PODS / NAMESPACES.length));
+    await rollOut(connection, 'base', Math.ceil(pods / NAMESPACES.length));
     await cluster.untilEventsWritten();
     const podBytes = JSON.stringify(await answerOf(connection, FIRST_NAMESPACE)).length * NAMESPACES.length;
     const costs = { calm: [] as Cost[], pods: [] as Cost[], bidder: [] as Cost[] };
@@ -52,7 +54,7 @@ async function measureTakeovers(cluster: GrowingCluster, say: Say): Promise<Figu
       }
     const figuresOf = (victim: string, killed: readonly Cost[]): Figure[] => {
       const extra = (field: keyof Cost): number => medianOf(killed, field) - medianOf(costs.calm, field);
-      const name = `${PODS} pods, and ${victim} dies`;
+      const name = `${pods} pods, and ${victim} dies`;
       const limit = `${ms(medianOf(costs.calm, 'ms'))} (the rollout without a kill)`;
       return [
         { name: `${name}: delay of a rollout`, value: ms(extra('ms')), limit },
@@ -93,7 +95,7 @@ async function measureRollout(
   return { ms: tookMs, bytes };
 }
 
-async function measureFirstList(cluster: GrowingCluster): Promise<Figure> {
+async function measureFirstList(cluster: GrowingCluster, pods: number): Promise<Figure> {
   const timeFirst = async (path: string): Promise<number> => {
     await cluster.processes.restartGateway();
     const connection = await H2Connection.open(cluster.targets[0]!);
@@ -105,7 +107,7 @@ async function measureFirstList(cluster: GrowingCluster): Promise<Figure> {
   for (let round = 1; round <= ROUNDS; round++) times.push(await timeFirst(FIRST_NAMESPACE));
   const allMs = await timeFirst('/api/v1/pods?limit=1');
   return {
-    name: `First list of one namespace among ${PODS} pods`,
+    name: `First list of one namespace among ${pods} pods`,
     value: ms(median(times)),
     limit: `${ms(allMs)} (a page of all pods, which loads them)`,
     ratio: median(times) / allMs,

@@ -140,10 +140,11 @@ export class ClusterProcesses {
 
   /** Starts all processes at once. Resolves when each is ready. */
   static async start(options: ClusterOptions = {}): Promise<ClusterProcesses> {
-    const [nats, redis] = await Promise.all([
-      NatsServer.start({ config: options.natsConfig ?? '' }),
-      RedisServer.start(),
-    ]);
+    const nats = await NatsServer.start({ config: options.natsConfig ?? '' });
+    const redis = await RedisServer.start().catch(async (error: unknown) => {
+      await nats.stop();
+      throw error;
+    });
     const cluster = new ClusterProcesses(
       nats,
       redis,
