@@ -4,7 +4,9 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
 import { BUDGETS } from '../model/budgets.js';
 import {
+  ENDPOINT_NODES,
   idOf,
+  listAnnotated,
   NO_REMARKS,
   type ObjectStep,
   type Question,
@@ -35,7 +37,35 @@ export function findRemarks(question: Question, initial: ClusterState, hooks: re
     const { labels } = initial.of('nodes').get(name)!.metadata;
     return matchHooks(hooks, { operation: 'UPDATE', group: '', resource: 'nodes', labels }, initial);
   });
-  return { ...remarks, doubts: [...unreadable, ...cordons, ...remarks.doubts] };
+  const endpoints = findManualEndpoints(question, initial);
+  return { ...remarks, doubts: [...unreadable, ...cordons, ...endpoints, ...remarks.doubts] };
+}
+
+/** The Services without a selector whose endpoints the question can remove. A program may or may not update them. */
+function findManualEndpoints(question: Question, initial: ClusterState): Doubt[] {
+  function isAffected(service: KubeObject): boolean {
+    const [nodes, { namespace }] = [listAnnotated(service, ENDPOINT_NODES), service.metadata];
+    if (nodes.length === 0) return false;
+    if ('nodes' in question) return nodes.some((node) => question.nodes.includes(node));
+    if (question.action === 'weakest') return !question.namespace || question.namespace === namespace;
+    return question.objects.some((object) => object.metadata.namespace === namespace && !!templateOf(object));
+  }
+  const text = 'has no selector, so its endpoints may not follow their pods';
+  return [...initial.of('services').values()]
+    .filter(isAffected)
+    .map((service) => doubt('service', idOf(service), `Service ${keyOfObject(service)} ${text}`));
+}
+
+/** A run has Troupe's controller, which replaces such a pod if it can never start. That of Kubernetes waits for it. */
+function findBlockedStatefulSets(step: ObjectStep, initial: ClusterState): string[] {
+  return listRollouts(step, initial).flatMap((object) => {
+    const { podManagementPolicy, updateStrategy } = object['spec'] ?? {};
+    if (initial.copy.isTroupe || object.kind !== 'StatefulSet') return [];
+    if (podManagementPolicy === 'Parallel' || updateStrategy?.type === 'OnDelete') return [];
+    const pods = [...(initial.workloads.all.get(idOf(object))?.pods.values() ?? [])];
+    const unready = pods.find((pod) => !initial.isServing(pod))?.metadata.name;
+    return unready ? [`the rollout of ${idOf(object)} waits until its pod ${unready} is ready or deleted`] : [];
+  });
 }
 
 function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Hook[]): Remarks {
@@ -58,7 +88,8 @@ function examineStep(step: ObjectStep, initial: ClusterState, hooks: readonly Ho
     ...step.untried,
     ...listRollouts(step, initial).flatMap((it) => findJoinedServices(it, findOld(it, initial), initial)),
   ];
-  const problems = isApply ? [...findBrokenBackends(step, initial), ...findUsedNodePorts(step, initial)] : [];
+  const problemFinders = isApply ? [findBrokenBackends, findUsedNodePorts, findBlockedStatefulSets] : [];
+  const problems = problemFinders.flatMap((find) => find(step, initial));
   return { problems, doubts, untried: mergeByObject(untried), warnings: step.warnings };
 }
 

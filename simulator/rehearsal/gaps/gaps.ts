@@ -22,6 +22,7 @@ import { type Doubt, doubt, present } from '../model/doubts.js';
 import { containersOf, templateOf } from '../model/templates.js';
 import { namespaceOf, type Workload } from '../model/workloads.js';
 import { doubtOfHook, type Hook, hooksOf, isOptional, matchesHook } from './admission-hooks.js';
+import { NodeContents } from './node-contents.js';
 
 export function findFederation(namespace: string | undefined, state: ClusterState): Doubt | undefined {
   const isFederated = state.of('namespaces').get(namespace ?? '')?.metadata.labels?.[FEDERATED_LABEL];
@@ -38,12 +39,14 @@ export class Gaps {
   /** The Secrets and keys that exist because a ready pod needs them. */
   readonly #existing: ReadonlySet<string>;
   readonly #keys: ObjectStep['keys'];
+  readonly #nodes: NodeContents;
 
   constructor(
     private readonly initial: ClusterState,
     private readonly question: Question,
   ) {
     this.hooks = hooksOf(initial.copy);
+    this.#nodes = new NodeContents(initial);
     this.#keys = 'keys' in question ? question.keys : {};
     const ready = objectsOf<Pod>(initial.copy, 'pods').filter((pod) => initial.isServing(pod));
     this.#existing = new Set(
@@ -85,6 +88,7 @@ export class Gaps {
       !!pod.spec.readinessGates?.length && doubt('gate', workload.id, 'its readiness gates are not simulated'),
       ...requiredKeys(pod, 'Secret').map((key) => this.#doubtSecret(key)),
       ...requiredEntries(pod).map((entry) => this.#doubtEntry(entry)),
+      ...this.#nodes.findDoubts(pod, workload.id),
       ...requiredNames(pod, 'Volume').map((type) =>
         doubt('volume', type, `its inline ${type} volume is not simulated`),
       ),

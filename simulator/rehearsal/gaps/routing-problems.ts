@@ -16,9 +16,9 @@ function afterStep<T extends KubeObject>(
   return new Map([...before, ...applied.map((object) => [keyOfObject(object), object] as const)]);
 }
 
-function backendsOf(ingress: KubeObject): (IIngressBackend | undefined)[] {
-  const { defaultBackend, rules = [] } = (ingress['spec'] ?? {}) as IIngressSpec;
-  return [defaultBackend, ...rules.flatMap(({ http }) => http?.paths.map(({ backend }) => backend) ?? [])];
+export function backendsOf(ingress: KubeObject): (IIngressBackend | undefined)[] {
+  const { defaultBackend, rules } = (ingress['spec'] ?? {}) as IIngressSpec;
+  return [defaultBackend, ...(rules ?? []).flatMap((rule) => rule?.http?.paths?.map((path) => path?.backend) ?? [])];
 }
 
 function describeBackend(

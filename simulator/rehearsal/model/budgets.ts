@@ -43,9 +43,9 @@ export function findBudgets(state: ClusterState): Map<string, Budget[]> {
   return byWorkload;
 }
 
-/** A step that scales the workloads down, or relaxes the budget, lowers the need from its start. */
+/** A step that scales the workloads down, or relaxes the budget, lowers the need as far as the budget allows. */
 export function countNeededDuring({ object, members, needed }: Budget, after: ClusterState): number {
   const current = after.of<PodDisruptionBudget>(BUDGETS).get(keyOfObject(object));
   const wanted = members.reduce((sum, old) => sum + countWanted(after.workloads.all.get(old.id)!, after, old), 0);
-  return current ? Math.min(needed, countNeeded(current, wanted)) : 0;
+  return current ? Math.min(needed, expectationOf(current, wanted, wanted).desired) : 0;
 }

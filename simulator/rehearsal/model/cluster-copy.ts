@@ -75,9 +75,17 @@ export type Question = Step | Search;
 
 /**
  * On pods and templates: what they need to start, as `Kind/name,Kind/name`. The kinds are `ConfigMap`, `Secret`, `Key`
- * (of either), and `Volume` (an inline type that needs a driver).
+ * (of either), `Volume` (an inline type that needs a driver) and `Image` (one that is never pulled).
  */
 export const REQUIRES = 'troupe-rehearsal/requires';
+
+/** On a ConfigMap: the keys that pods need and that it lacks, separated by commas. */
+export const MISSING_KEYS = 'troupe-rehearsal/missing-keys';
+/** On a Service without a selector: the nodes of the pods among its endpoints, separated by commas. */
+export const ENDPOINT_NODES = 'troupe-rehearsal/endpoint-nodes';
+
+export const listAnnotated = (object: KubeObject | undefined, annotation: string): string[] =>
+  object?.metadata.annotations?.[annotation]?.split(',') ?? [];
 
 /** Webhooks and admission policies are copied only to report what they match. They do not run. */
 export const isAdmissionType = (type: string): boolean => type.endsWith('.admissionregistration.k8s.io');
@@ -107,8 +115,8 @@ export const idOfConfigMap = (key: string): string => key.replace('/', '/configm
 export const objectsOf = <T = KubeObject>(copy: ClusterCopy, type: string): readonly T[] =>
   (copy.objects[type] ?? []) as readonly T[];
 
-export const requiredNames = ({ metadata }: KubeObject, kind: 'ConfigMap' | 'Secret' | 'Key' | 'Volume'): string[] =>
-  (metadata.annotations?.[REQUIRES]?.split(',') ?? [])
+export const requiredNames = (pod: KubeObject, kind: 'ConfigMap' | 'Secret' | 'Key' | 'Volume' | 'Image'): string[] =>
+  listAnnotated(pod, REQUIRES)
     .filter((item) => item.startsWith(kind))
     .map((item) => item.slice(kind.length + 1));
 

@@ -17,7 +17,7 @@ import {
 } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
-import { type ObjectStep, requiredEntries, requiredKeys } from '../model/cluster-copy.js';
+import { listAnnotated, MISSING_KEYS, type ObjectStep, requiredEntries, requiredKeys } from '../model/cluster-copy.js';
 import type { ClusterState } from '../model/cluster-state.js';
 import { predictionOf } from '../model/templates.js';
 
@@ -86,7 +86,7 @@ export class Kubelets {
     if (unready) return `pod ${unready} is not ready now, so its replacements are assumed not to be`;
     const missing = requiredKeys(pod, 'ConfigMap').find((key) => !this.state.of('configmaps').has(key));
     if (missing) return `ConfigMap ${missing} does not exist`;
-    const missingKey = findMissingKey(pod, this.keys);
+    const missingKey = findMissingKey(pod, this.keys) ?? this.#findRemovedKey(pod);
     if (missingKey) return missingKey;
     for (const { key } of claimsOf(pod).filter((claim) => this.#attachesToOneNode(claim.key)))
       for (const user of this.#users.get(key) ?? []) {
@@ -96,6 +96,15 @@ export class Kubelets {
           return `the volume of claim ${key} is still attached to ${other.spec.nodeName}`;
       }
     return undefined;
+  }
+
+  /** For the ConfigMaps whose keys the step does not know. */
+  #findRemovedKey(pod: Pod): string | undefined {
+    const removed = requiredEntries(pod).find(({ source, key }) => {
+      if (!source.startsWith('ConfigMap') || source in this.keys) return false;
+      return listAnnotated(this.initial.of('configmaps').get(source.split(' ')[1]!), MISSING_KEYS).includes(key);
+    });
+    return removed && `${removed.source} has no key ${removed.key}`;
   }
 
   #attachesToOneNode(claim: string): boolean {

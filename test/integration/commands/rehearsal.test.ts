@@ -226,16 +226,35 @@ test.serial('a Helm upgrade that drops a Role, a custom resource or a used Secre
     return JSON.parse((await runRehearse('apply', '-f', manifests, '-o', 'json', ...flags)).stdout).doubts;
   }
   const admin = ['--kubeconfig', troupe.kubeconfig];
-  t.deepEqual(await doubtsOf([workload, role, route], ...admin, '--accept', 'secret'), []);
-  const [dropped, secret] = await doubtsOf([workload], ...admin);
+  t.deepEqual(await doubtsOf([workload, role, route], ...admin, '--accept', 'secret-name'), []);
+  const [dropped, secret] = await doubtsOf([workload], ...admin, '--accept', 'secret');
   t.regex(dropped!, /would delete .*shop.role.mail/);
   t.regex(dropped!, /would delete .*shop.route.mail/);
   t.regex(secret!, /^Secret shop.login is in use and not in the manifests/);
-  t.deepEqual(await doubtsOf([workload, role], '--kubeconfig', file('reader'), '--accept', 'secret'), [
+  t.deepEqual(await doubtsOf([workload, role], '--kubeconfig', file('reader'), '--accept', 'secret-name'), [
     'a Helm upgrade may delete objects of types that could not be listed: routes.example.com',
   ]);
   await asReader('save', file('mail-copy'));
   t.regex((await doubtsOf([workload], '--from', file('mail-copy'))).join(), /types that a saved copy lacks/);
+});
+
+test.serial('a lost node shows a key that was removed earlier, and endpoints that stay behind', async (t) => {
+  const { kubectl } = troupe;
+  const inMail = (name: string) => ({ namespace: 'mail', name });
+  const env = [{ name: 'A', valueFrom: { configMapKeyRef: { name: 'settings', key: 'a' } } }];
+  await kubectl.apply(anObject('v1', 'Namespace', { name: 'mail' }));
+  await kubectl.apply(anObject('v1', 'ConfigMap', inMail('settings'), { data: { a: SECRET } }));
+  await kubectl.apply({ ...anApp('relay', { container: { env } }), metadata: inMail('relay') });
+  await kubectl.ok('rollout status -n mail deployment/relay');
+  await kubectl.apply(anObject('v1', 'ConfigMap', inMail('settings'), { data: { b: SECRET } }));
+  const [pod] = (await rawApi(troupe.kubeconfig)('GET', '/api/v1/namespaces/mail/pods')).body.items;
+  const labels = { 'kubernetes.io/service-name': 'manual' };
+  const slice = { addressType: 'IPv4', endpoints: [{ addresses: [pod.status.podIP] }] };
+  await kubectl.apply(anObject('v1', 'Service', inMail('manual'), { spec: { ports: [{ port: 80 }] } }));
+  await kubectl.apply(anObject('discovery.k8s.io/v1', 'EndpointSlice', { ...inMail('manual'), labels }, slice));
+  const { stdout } = await asReader('lose', pod.spec.nodeName);
+  t.regex(stdout, /ConfigMap mail.settings has no key a/);
+  t.regex(stdout, /Service mail.manual has no selector.*\[service.mail.service.manual\]/);
 });
 
 test.serial('a type that may not be listed is named, and makes the result unknown', async (t) => {

@@ -354,6 +354,62 @@ test.serial('what a Helm upgrade would delete or refuse is a doubt', async (t) =
   t.regex(await apply([config({ mode: 'b' })], cluster), /is unknown.*--force-conflicts, because kubectl-edit/);
 });
 
+test.serial('accepting a release does not accept the loss of a claim, or of an object in use', async (t) => {
+  const cluster = aShop(...aVolume('data', { hostPath: { path: '/a' } }));
+  const release = { 'meta.helm.sh/release-name': 'web', 'meta.helm.sh/release-namespace': 'shop' };
+  for (const { kind, metadata } of cluster.objects)
+    if (['ConfigMap', 'Service', 'ServiceAccount', 'Ingress', 'Deployment', 'PersistentVolumeClaim'].includes(kind))
+      metadata.annotations = { ...metadata.annotations, ...release };
+  const report = await apply([web({}, { pod: { serviceAccountName: 'web' } }), ingress()], cluster, {
+    accepted: ['release'],
+  });
+  t.regex(report, /is unknown.*delete shop.persistentvolumeclaim.data, with its data/);
+  for (const kind of ['configmap', 'service', 'serviceaccount'])
+    t.true(report.includes(`delete shop/${kind}/web, which the manifests still use [release-loss/`), kind);
+});
+
+test.serial('fewer replicas than the budget needs are harm, and a removed count is named', async (t) => {
+  const budget = (spec: object) =>
+    anObject('policy/v1', 'PodDisruptionBudget', inShop('web'), { spec: { selector: selectorOf('web'), ...spec } });
+  const withoutCount = web();
+  delete withoutCount['spec'].replicas;
+  const report = await apply([withoutCount], aShop(budget({ minAvailable: 2 })));
+  t.regex(report, /do harm.*fewer ready pods than its PodDisruptionBudget needs/);
+  t.regex(report, /spec.replicas is removed, so it falls from 2 to 1/);
+  t.regex(await apply([web({}, { replicas: 1 })], aShop(budget({ minAvailable: '100%' }))), /no harm found/);
+});
+
+test.serial('a client-side change of a list that repeats a merge key is a doubt', async (t) => {
+  const both = service();
+  both['spec'].ports.unshift({ name: 'quic', port: 80, protocol: 'UDP', targetPort: 8080 });
+  t.regex(await apply([both]), /spec.ports of shop.service.web repeats a key.*\[merge.shop.service.web\]/);
+  const twice = web({ env: [...container.env, { name: 'MODE', value: 'b' }] });
+  t.regex(await apply([twice]), /is unknown.*env of shop.deployment.web repeats a key/);
+});
+
+test.serial("only Troupe's StatefulSet controller replaces an outdated pod that cannot start", async (t) => {
+  const cluster = aShop();
+  const [, broken] = cluster.run('db', [0, 1], { kind: 'StatefulSet' });
+  const state = { waiting: { reason: 'ImagePullBackOff' } };
+  broken!.status = { phase: 'Pending', containerStatuses: [{ name: 'app', state }] } as never;
+  const repaired = anApp('db', { kind: 'StatefulSet', replicas: 2, container: { image: 'app:2' } });
+  t.regex(await apply([repaired], cluster), /do harm.*waits until its pod db-1 is ready or deleted/);
+  const copy = { ...cluster.source.copy, isTroupe: true };
+  t.regex(await apply([repaired], cluster, { copy }), /^It: no harm found/);
+});
+
+test.serial('a pod that moves needs its unpulled image and its host path on the new node', async (t) => {
+  async function drain(nodes: number[]): Promise<string> {
+    const cluster = new SettledCluster(2);
+    const volumes = [{ name: 'a', hostPath: { path: '/a', type: 'Directory' as const } }];
+    cluster.run('web', nodes, { container: { imagePullPolicy: 'Never' }, pod: { volumes } });
+    const question = { action: 'drain', title: 'It', nodes: ['n0'] } as const;
+    return reportLines(await thread.rehearse({ copy: cluster.source.copy, question, seed: 1 })).join(' ');
+  }
+  t.regex(await drain([0, 1]), /^It: no harm found/);
+  t.regex(await drain([0, 0]), /\[image.shop.deployment.web\].*\[host-path.shop.deployment.web\]/);
+});
+
 test.serial("a deleted ConfigMap that pods need is harm, and another's deletion of a claim is not", async (t) => {
   const [volume, claim] = aVolume('old', { hostPath: { path: '/a' } });
   Object.assign(claim!.metadata, {

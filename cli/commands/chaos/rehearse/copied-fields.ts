@@ -48,6 +48,15 @@ const podSpec = {
   volumes: { ...keep('name persistentVolumeClaim hostPath nfs image'), ephemeral: { volumeClaimTemplate: claim } },
 };
 
+/** Troupe replaces a StatefulSet's outdated pod depending on why it waits. */
+const containerStatus = { name: true, state: { waiting: keep('reason') } } as const;
+const podStatus = {
+  ...keep('phase startTime qosClass nominatedNodeName'),
+  conditions,
+  containerStatuses: containerStatus,
+  initContainerStatuses: containerStatus,
+};
+
 export const TEMPLATE = { $patch: true, metadata: METADATA, spec: podSpec } as const;
 
 const workload: Shape = {
@@ -78,7 +87,7 @@ export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shap
     status: { ...keep('capacity allocatable declaredFeatures'), nodeInfo: keep('containerRuntimeVersion'), conditions },
   },
   namespaces: { spec: true, status: keep('phase') },
-  pods: { spec: podSpec, status: { ...keep('phase startTime qosClass nominatedNodeName'), conditions } },
+  pods: { spec: podSpec, status: podStatus },
   'deployments.apps': workload,
   'replicasets.apps': workload,
   'statefulsets.apps': workload,

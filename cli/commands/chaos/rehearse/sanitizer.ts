@@ -92,7 +92,8 @@ function requirementsOf(spec: Partial<PodSpec> = {}): Record<string, string> | u
       for (const { key } of reference.items ?? [reference]) if (key) found.add(`Key/${key} of ${kind} ${name}`);
     }
   };
-  for (const { env, envFrom } of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
+  for (const { env, envFrom, image, imagePullPolicy } of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
+    if (imagePullPolicy === 'Never') found.add(`Image/${image}`);
     for (const { valueFrom } of env ?? []) add(valueFrom?.configMapKeyRef, valueFrom?.secretKeyRef);
     for (const { configMapRef, secretRef } of envFrom ?? []) add(configMapRef, secretRef);
   }

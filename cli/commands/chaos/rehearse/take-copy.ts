@@ -4,7 +4,7 @@ import { pathOf } from '../../../../client/resource-types.js';
 import type { Clock } from '../../../../runtime/process/clock.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import type { KubeObject } from '../../../../schemas/meta/object.js';
+import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import { exampleDisplayPath } from '../../../../server/process/installation.js';
 import {
@@ -13,6 +13,8 @@ import {
   OPTIONAL_TYPES,
 } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { COPIED_FIELDS } from './copied-fields.js';
+import { listObjects, METADATA_ONLY } from './list-objects.js';
+import { markManualEndpoints, markMissingKeys, recordAddresses } from './mark-references.js';
 import { Sanitizer } from './sanitizer.js';
 
 /** What fits in the memory of the simulation's thread. */
@@ -21,12 +23,6 @@ const COUNTS_MAX = { nodes: 2_000, pods: 15_000, objects: 60_000 };
 const OPTIONAL_OBJECTS_MAX = 50_000;
 const REQUIRED_TYPES = ['nodes', 'namespaces', 'pods'];
 const WHOLE_CLUSTER = 'Ask an administrator for a saved copy (--from), or for access to all nodes and namespaces';
-export const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
-
-interface Page {
-  readonly items: readonly KubeObject[] | null;
-  readonly metadata: { readonly continue?: string };
-}
 
 export function checkSize(objects: ClusterCopy['objects']): void {
   const counted = Object.entries(objects).filter(([type]) => !OPTIONAL_TYPES.includes(type));
@@ -41,6 +37,7 @@ export function checkSize(objects: ClusterCopy['objects']): void {
 export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = new Sanitizer()): Promise<ClusterCopy> {
   const { gitVersion } = await client.get<{ gitVersion: string }>('/version');
   const [objects, unreadable] = [{} as Record<string, KubeObject[]>, [] as string[]];
+  const nodeByAddress = new Map<string, string>();
   let nowMs = clock.now();
   for (const [type, fields] of Object.entries(COPIED_FIELDS)) {
     const definition = kindByType(type)!;
@@ -49,6 +46,7 @@ export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = 
     try {
       for await (const object of listServed(client, definition, accept)) {
         list.push(sanitizer.sanitize(definition, object));
+        if (type === 'pods') recordAddresses(nodeByAddress, object as Pod);
         nowMs = Math.max(nowMs, parseTime(object.metadata.creationTimestamp) || 0); // This clock may be behind.
         checkSize(objects);
       }
@@ -65,7 +63,10 @@ export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = 
       else unreadable.push(type);
     }
   }
-  return { takenAt: formatTime(nowMs), isTroupe: gitVersion.includes('+troupe'), unreadable, objects };
+  const copy = { takenAt: formatTime(nowMs), isTroupe: gitVersion.includes('+troupe'), unreadable, objects };
+  await markMissingKeys(client, copy);
+  await markManualEndpoints(client, copy, nodeByAddress);
+  return copy;
 }
 
 /** Older clusters serve admission policies in an earlier version, or not at all. */
@@ -81,21 +82,4 @@ async function* listServed(
     } catch (error) {
       if (!(isAdmissionType(definition.type) && error instanceof ServerError && error.status.code === 404)) throw error;
     }
-}
-
-export async function* listObjects(
-  client: ClusterClient,
-  where: string,
-  accept: string,
-  selectors: { readonly fieldSelector?: string; readonly labelSelector?: string } = {},
-): AsyncGenerator<KubeObject> {
-  let next: string | undefined;
-  do {
-    const page: Page = await client.json('GET', where, {
-      accept,
-      query: { limit: '500', continue: next, ...selectors },
-    });
-    yield* page.items ?? [];
-    next = page.metadata.continue;
-  } while (next);
 }

@@ -17,9 +17,11 @@ import {
 import { type Doubt, doubt } from '../../../../../simulator/rehearsal/model/doubts.js';
 import { templateOf } from '../../../../../simulator/rehearsal/model/templates.js';
 import { COPIED_FIELDS } from '../copied-fields.js';
+import { keysOf } from '../mark-references.js';
 import { findInCopy, originalIdOf, type Source } from '../source.js';
 import { findCustomChanges } from './custom-changes.js';
 import { warnOfDroppedRoutes } from './dropped-routes.js';
+import { findAmbiguousMerges } from './duplicate-keys.js';
 import {
   doubtOfObject,
   isHarmless,
@@ -31,7 +33,7 @@ import {
 } from './field-rules.js';
 import { type Applied, findConflicts, findReleaseDoubts } from './helm-upgrade.js';
 import { findUserChanges, mergeManifest, normalize, validateMerged, validateSecret } from './merge-manifest.js';
-import { type Change, examinePods, keysOf, listApiWarnings } from './pod-remarks.js';
+import { type Change, examinePods, listApiWarnings, warnOfDefaultReplicas } from './pod-remarks.js';
 
 export function applyStep(source: Source, manifests: readonly ApiObject[], title: string): ObjectStep {
   const builder = new StepBuilder(source, manifests);
@@ -48,6 +50,7 @@ class StepBuilder {
   readonly #problems: string[] = [];
   readonly #doubts: Doubt[] = [];
   readonly #untried: Untried[] = [];
+  readonly #warnings: Warning[] = [];
   /** By the ID of the original. */
   readonly #applied = new Map<string, Applied>();
 
@@ -81,11 +84,13 @@ class StepBuilder {
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       this.#problems.push(`${name} is refused: ${error.message}`);
+      const { apiVersion, kind, metadata } = manifest;
+      this.#applied.set(id, { manifest: { apiVersion, kind, metadata }, live });
     }
   }
 
   finish(title: string): ObjectStep {
-    const [objects, warnings] = [[] as KubeObject[], [] as Warning[]];
+    const [objects, warnings] = [[] as KubeObject[], this.#warnings];
     for (const change of this.#changes) {
       const { definition, next } = change;
       const isSimulated = isCopied(definition) && !isAdmissionType(definition.type);
@@ -161,7 +166,8 @@ class StepBuilder {
     this.#record(definition, next, isNew, judgement);
     const change = { definition, next, old, fields };
     this.#changes.push(change);
-    this.#doubts.push(...findConflicts(change, manifest));
+    this.#doubts.push(...findConflicts(change, manifest), ...findAmbiguousMerges(change));
+    this.#warnings.push(...warnOfDefaultReplicas(change, manifest).map((text) => ({ object: idOf(next), text })));
   }
 
   /** A run still shows what a workload or a budget does. */

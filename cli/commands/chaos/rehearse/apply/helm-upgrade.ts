@@ -1,18 +1,22 @@
 /** Finds what an upgrade with Helm would do or refuse, and `kubectl apply` would not. Pure. */
 import type { ApiObject } from '../../../../../client/session.js';
+import type { IIngressSpec } from '../../../../../schemas/api/networking-v1.js';
 import { changesBetween } from '../../../../../schemas/apply/changes.js';
 import { intersection, isEmpty } from '../../../../../schemas/apply/field-set.js';
 import { valuesOf } from '../../../../../schemas/apply/kind-fields.js';
 import { readClientManagedFields } from '../../../../../schemas/apply/managed-fields.js';
 import { ownFieldsOf } from '../../../../../schemas/apply/own-fields.js';
 import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../../../../../schemas/meta/object.js';
+import { backendsOf } from '../../../../../simulator/rehearsal/gaps/routing-problems.js';
 import { idOf } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
 import { type Doubt, doubt, present } from '../../../../../simulator/rehearsal/model/doubts.js';
+import { templateOf } from '../../../../../simulator/rehearsal/model/templates.js';
 import type { ReleaseObjects, Source } from '../source.js';
 import { findInstallers } from './merge-manifest.js';
 import { type Change, listUsedNames } from './pod-remarks.js';
 
 const NAMES_MAX = 10;
+const KINDS_WITH_DATA = ['PersistentVolumeClaim', 'PersistentVolume', 'Namespace', 'CustomResourceDefinition'];
 
 /** As `namespace/name`. */
 export function releaseOf({ metadata: { annotations = {} } }: KubeObject): string | undefined {
@@ -32,8 +36,9 @@ const isDeletedWithRelease = (object: KubeObject): boolean =>
 /** Kinds of different API groups may have the same name. */
 const identityOf = (object: KubeObject): string => `${object.apiVersion.split('/').at(-2) ?? ''} ${idOf(object)}`;
 
-/** An object of the manifests, with its namespace. */
+/** An object of the manifests. */
 export interface Applied {
+  /** With its namespace. Only its metadata, if it is malformed. */
   readonly manifest: KubeObject;
   readonly live: KubeObject | undefined;
 }
@@ -58,6 +63,8 @@ export function findReleaseDoubts(applied: readonly Applied[], { copy, releaseOb
   const omitted = installed.filter((object) => isDeletedWithRelease(object) && !identities.has(identityOf(object)));
   // Helm installs the directory crds/ without its annotations.
   const foreign = existing.filter((object) => !releaseOf(object) && object.kind !== 'CustomResourceDefinition');
+  const used = new Set(manifests.flatMap(listUsedObjects));
+  const isLoss = (object: KubeObject): boolean => KINDS_WITH_DATA.includes(object.kind) || used.has(idOf(object));
   const doubts = releases.flatMap((release) => {
     const dropped = omitted.filter((object) => releaseOf(object) === release);
     const ofRelease = (objects: readonly KubeObject[], text: string): Doubt[] =>
@@ -65,11 +72,36 @@ export function findReleaseDoubts(applied: readonly Applied[], { copy, releaseOb
         ? [doubt('release', release, `a Helm upgrade of ${release} ${text}: ${nameAll(objects.map(idOf))}`)]
         : [];
     return [
-      ...ofRelease(dropped, 'would delete what the manifests lack'),
+      ...ofRelease(
+        dropped.filter((object) => !isLoss(object)),
+        'would delete what the manifests lack',
+      ),
       ...ofRelease(foreign, 'would refuse objects that exist outside the release'),
+      ...dropped.filter(isLoss).map((object) => doubtOfLoss(object, release)),
     ];
   });
   return [...doubts, ...doubtUnlistedTypes(releaseObjects), ...doubtOmittedSecrets(manifests)];
+}
+
+/** It has a name of its own, so that a pipeline that accepts the release's other deletions still stops here. */
+function doubtOfLoss(object: KubeObject, release: string): Doubt {
+  const why = KINDS_WITH_DATA.includes(object.kind) ? 'with its data' : 'which the manifests still use';
+  return doubt('release-loss', idOf(object), `a Helm upgrade of ${release} would delete ${idOf(object)}, ${why}`);
+}
+
+const isIngress = ({ apiVersion, kind }: KubeObject): boolean =>
+  kind === 'Ingress' && apiVersion === 'networking.k8s.io/v1';
+
+/** The IDs of the ServiceAccount, ConfigMaps and Services that a manifest needs. */
+function listUsedObjects(manifest: KubeObject): string[] {
+  const { namespace = '' } = manifest.metadata;
+  const backends = isIngress(manifest) ? backendsOf(manifest) : [];
+  const account = templateOf(manifest)?.spec?.serviceAccountName;
+  return [
+    ...(account ? [`${namespace}/serviceaccount/${account}`] : []),
+    ...listUsedNames('ConfigMap', manifest, namespace).map((name) => `${namespace}/configmap/${name}`),
+    ...present(backends.map((backend) => backend?.service?.name)).map((name) => `${namespace}/service/${name}`),
+  ];
 }
 
 function doubtUnlistedTypes(releaseObjects: ReleaseObjects | undefined): Doubt[] {
@@ -83,8 +115,8 @@ function doubtUnlistedTypes(releaseObjects: ReleaseObjects | undefined): Doubt[]
 /** The keys of the Secrets that the pods or the Ingress of a manifest use. */
 function listUsedSecrets(manifest: KubeObject): string[] {
   const { namespace = '' } = manifest.metadata;
-  const tls = manifest.kind === 'Ingress' ? (manifest as ApiObject)['spec']?.tls : undefined;
-  const certificates = Array.isArray(tls) ? present(tls.map((entry) => entry?.secretName)) : [];
+  const { tls } = (isIngress(manifest) ? (manifest['spec'] ?? {}) : {}) as IIngressSpec;
+  const certificates = present(tls?.map((entry) => entry?.secretName) ?? []);
   return [...listUsedNames('Secret', manifest, namespace), ...certificates].map((name) => keyOf(namespace, name));
 }
 
@@ -94,7 +126,7 @@ function doubtOmittedSecrets(manifests: readonly KubeObject[]): Doubt[] {
   const text = 'is in use and not in the manifests, so a Helm upgrade deletes it if it belongs to the release';
   return [...new Set(manifests.flatMap(listUsedSecrets))]
     .filter((key) => !applied.has(key))
-    .map((key) => doubt('secret', key, `Secret ${key} ${text}`));
+    .map((key) => doubt('secret-name', key, `Secret ${key} ${text}`));
 }
 
 /** Helm 4 and server-side apply refuse to change a field that another manager has set, unless they are forced to. */

@@ -28,10 +28,6 @@ interface PodRemarks {
   readonly warnings: readonly string[];
 }
 
-/** Returns the keys of a ConfigMap or a Secret. */
-export const keysOf = ({ data, binaryData, stringData }: KubeObject): string[] =>
-  Object.keys({ ...data, ...binaryData, ...stringData });
-
 /** As `ConfigMap/namespace/name` and `Secret/namespace/name`. */
 function configOf(object: KubeObject, namespace: string | undefined): Set<string> {
   const spec = templateOf(object)?.spec;
@@ -79,4 +75,11 @@ export function listApiWarnings({ definition, next, fields }: Change, isTroupe: 
   const ofTroupe = isTroupe ? [] : findUnsupportedFields(templateOf(next)).map(({ message }) => message);
   const ofApi = (definition.warningsOf?.(next) ?? []).filter((text) => !ofTroupe.some((it) => text.endsWith(it)));
   return fitsLastApplied(next) ? ofApi : [...ofApi, 'it is too large for `kubectl apply` without --server-side'];
+}
+
+/** The API's default replaces a removed count, also if an autoscaler is meant to set it. */
+export function warnOfDefaultReplicas({ next, old }: Change, manifest: KubeObject): string[] {
+  const [before, after] = [old?.['spec']?.replicas, next['spec']?.replicas];
+  const isLowered = manifest['spec']?.replicas === undefined && after < before;
+  return isLowered ? [`spec.replicas is removed, so it falls from ${before} to ${after}`] : [];
 }

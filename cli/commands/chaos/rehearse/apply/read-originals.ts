@@ -6,7 +6,7 @@ import { kindByType, kindOfObject } from '../../../../../schemas/kind-registry.j
 import { apiVersionOf } from '../../../../../schemas/meta/group-version.js';
 import { keyOf, type KubeObject } from '../../../../../schemas/meta/object.js';
 import { originalIdOf, type Source } from '../source.js';
-import { listObjects } from '../take-copy.js';
+import { listObjects } from '../list-objects.js';
 import { listUsedNames } from './pod-remarks.js';
 
 const UNREADABLE = [400, 403, 404, 405];

@@ -6,7 +6,7 @@ import { apiVersionOf } from '../../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import type { ClusterCopy } from '../../../../../simulator/rehearsal/model/cluster-copy.js';
 import { type ReleaseObjects, typeNameOf } from '../source.js';
-import { listObjects, METADATA_ONLY } from '../take-copy.js';
+import { listObjects, METADATA_ONLY } from '../list-objects.js';
 
 /** Helm adds this label to every object of a release. */
 const INSTALLED_BY_HELM = { labelSelector: 'app.kubernetes.io/managed-by=Helm' };
