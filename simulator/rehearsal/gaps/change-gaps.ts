@@ -4,9 +4,7 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
 import { BUDGETS } from '../model/budgets.js';
 import {
-  ENDPOINT_NODES,
   idOf,
-  listAnnotated,
   NO_REMARKS,
   type ObjectStep,
   type Question,
@@ -23,6 +21,7 @@ import { type Hook, isOptional } from './admission-hooks.js';
 import { doubtOfSecretKey, findFederation, matchHooks } from './gaps.js';
 import { findBrokenBackends, findUnknownClasses, findUsedNodePorts } from './routing-problems.js';
 import { findJoinedServices, findLabelDoubts } from './selected-labels.js';
+import { findUnjudgedServices } from './unjudged-services.js';
 
 /** The deletion of another type can harm pods later, or from within. */
 const PREDICTED_DELETIONS = [...WORKLOAD_TYPES, BUDGETS, 'pods', 'nodes', 'resourcequotas', 'services'];
@@ -37,23 +36,8 @@ export function findRemarks(question: Question, initial: ClusterState, hooks: re
     const { labels } = initial.of('nodes').get(name)!.metadata;
     return matchHooks(hooks, { operation: 'UPDATE', group: '', resource: 'nodes', labels }, initial);
   });
-  const endpoints = findManualEndpoints(question, initial);
-  return { ...remarks, doubts: [...unreadable, ...cordons, ...endpoints, ...remarks.doubts] };
-}
-
-/** The Services without a selector whose endpoints the question can remove. A program may or may not update them. */
-function findManualEndpoints(question: Question, initial: ClusterState): Doubt[] {
-  function isAffected(service: KubeObject): boolean {
-    const [nodes, { namespace }] = [listAnnotated(service, ENDPOINT_NODES), service.metadata];
-    if (nodes.length === 0) return false;
-    if ('nodes' in question) return nodes.some((node) => question.nodes.includes(node));
-    if (question.action === 'weakest') return !question.namespace || question.namespace === namespace;
-    return question.objects.some((object) => object.metadata.namespace === namespace && !!templateOf(object));
-  }
-  const text = 'has no selector, so its endpoints may not follow their pods';
-  return [...initial.of('services').values()]
-    .filter(isAffected)
-    .map((service) => doubt('service', idOf(service), `Service ${keyOfObject(service)} ${text}`));
+  const services = findUnjudgedServices(question, initial, 'objects' in question ? listRollouts(question, initial) : []);
+  return { ...remarks, doubts: [...unreadable, ...cordons, ...services, ...remarks.doubts] };
 }
 
 /** A run has Troupe's controller, which replaces such a pod if it can never start. That of Kubernetes waits for it. */

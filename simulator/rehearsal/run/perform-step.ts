@@ -102,6 +102,9 @@ function checkQuorum(run: Run, nodes: readonly string[], label: string): boolean
   return true;
 }
 
+/** The message about an immutable template quotes it, and that of a copy differs from the user's. */
+const withoutCopiedValue = (refusal: string): string => refusal.replace(/ \{".*\}:/s, '');
+
 async function apply(run: Run, objects: readonly KubeObject[]): Promise<void> {
   for (const object of objects) {
     const [{ type }, key] = [kindOfObject(object)!, keyOfObject(object)];
@@ -111,7 +114,7 @@ async function apply(run: Run, objects: readonly KubeObject[]): Promise<void> {
     const change = ({ metadata }: KubeObject) => ({ ...object, metadata: { ...metadata, labels, annotations } });
     const uid = run.state.of(type).get(key)?.metadata.uid;
     const refusal = await refusalOf(uid ? run.client.update(type, key, uid, change) : run.client.create(type, object));
-    if (refusal) run.problems.push(`${object.kind} ${key} is refused: ${refusal}`);
+    if (refusal) run.problems.push(`${object.kind} ${key} is refused: ${withoutCopiedValue(refusal)}`);
   }
   await run.settle();
 }

@@ -19,7 +19,9 @@ interface Trial {
 }
 
 const adviseRoom = (cause: string): Partial<Weakness> => ({
-  fix: `add a node that it can use, in another zone if there are several. Without one, spreading it fails: ${cause}`,
+  fix: cause.includes('exceeded quota')
+    ? `raise the quota of its namespace. Without that, spreading it fails: ${cause}`
+    : `add a node that it can use, in another zone if there are several. Without one, spreading it fails: ${cause}`,
 });
 
 /** A brief breach of a budget comes from the workload's strategy, and so with any of its rollouts. */

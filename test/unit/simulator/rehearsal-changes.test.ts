@@ -333,11 +333,12 @@ test.serial('what a Helm upgrade would delete or refuse is a doubt', async (t) =
   );
   for (const { metadata } of [liveConfig!, liveService!]) metadata.annotations = { ...release };
   t.regex(await apply([config(), service()], cluster), /no harm found\./);
-  t.regex(await apply([config()], cluster), /is unknown.*would delete.*: shop.service.web \[release.shop.web\]/);
+  t.regex(await apply([config()], cluster), /is unknown.*would delete shop.service.web.*\[release-loss.shop.service.web\]/);
+  t.regex(await apply([service()], cluster), /is unknown.*would delete.*: shop.configmap.web \[release.shop.web\]/);
   t.regex(await apply([config(), service(), account()], cluster), /is unknown.*would refuse.*serviceaccount.web/);
   const labels = { 'app.kubernetes.io/managed-by': 'Helm', 'app.kubernetes.io/instance': 'web' };
   const renamed = anObject('v1', 'ConfigMap', { ...inShop('renamed'), labels });
-  t.regex(await apply([renamed], cluster), /is unknown.*would delete.*: shop.configmap.web, shop.service.web/);
+  t.regex(await apply([renamed], cluster), /is unknown.*would delete.*: shop.configmap.web.*would delete shop.service.web/);
   liveService!.metadata.annotations!['helm.sh/resource-policy'] = 'keep';
   const entry = (manager: string, operation: string, fieldsV1: object) => ({
     manager,
@@ -408,6 +409,24 @@ test.serial('a pod that moves needs its unpulled image and its host path on the 
   }
   t.regex(await drain([0, 1]), /^It: no harm found/);
   t.regex(await drain([0, 0]), /\[image.shop.deployment.web\].*\[host-path.shop.deployment.web\]/);
+});
+
+test.serial('a Service that needs certain pods is a doubt for the steps that move them', async (t) => {
+  const member = { 'statefulset.kubernetes.io/pod-name': 'db-0' };
+  const local = service({}, { app: 'web' }, 'local');
+  local['spec'].internalTrafficPolicy = 'Local';
+  const cluster = aShop(service({}, member, 'first'), local);
+  const [first] = cluster.run('db', [2, 1], { kind: 'StatefulSet' });
+  first!.metadata.labels = { ...first!.metadata.labels, ...member };
+  async function doubtsOf(question: RehearsalRequest['question']): Promise<string[]> {
+    const { namedDoubts } = await thread.rehearse({ copy: cluster.source.copy, question, seed: 1 });
+    return namedDoubts.map(({ name }) => name);
+  }
+  const [ofMember, ofLocal] = ['service/shop/service/first', 'service/shop/service/local'];
+  t.deepEqual(await doubtsOf({ action: 'drain', title: 'It', nodes: ['n2'] }), [ofMember]);
+  t.deepEqual(await doubtsOf({ action: 'lose', title: 'It', nodes: ['n1'] }), [ofLocal]);
+  t.deepEqual(await doubtsOf({ action: 'weakest', failures: 1 }), [ofMember, ofLocal]);
+  t.deepEqual(await doubtsOf(applyStep(cluster.source, [web({ image: 'app:2' })], 'It')), [ofLocal]);
 });
 
 test.serial("a deleted ConfigMap that pods need is harm, and another's deletion of a claim is not", async (t) => {

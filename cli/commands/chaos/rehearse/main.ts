@@ -120,7 +120,7 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
     const copy = readCopy(resolve(from));
     return { copy, namespace: namespace ?? 'default', sanitizer: new Sanitizer('applied-'), originals: new Map() };
   }
-  const client = await ClusterClient.connect(options, { retry: 'throttled' });
+  const client = await ClusterClient.connect(options, { retry: 'throttled', onWarning: undefined });
   const base = { namespace: namespace ?? client.namespace, sanitizer: new Sanitizer() };
   async function read(): Promise<Source> {
     const copy = await takeCopy(client, new SystemClock(), base.sanitizer);

@@ -14,6 +14,7 @@ import { listObjects } from './list-objects.js';
 import { annotate } from './sanitizer.js';
 
 const JSON_TYPE = 'application/json';
+const API_SERVICE = 'default/kubernetes';
 
 export const keysOf = (object: KubeObject): string[] =>
   ['data', 'binaryData', 'stringData'].flatMap((field) => Object.keys(object[field] ?? {}));
@@ -47,15 +48,22 @@ export async function markManualEndpoints(
   nodeByAddress: ReadonlyMap<string, string>,
 ): Promise<void> {
   for (const service of objectsOf<Service>(copy, 'services')) {
-    if (Object.keys(service.spec?.selector ?? {}).length > 0) continue;
+    const { selector = {}, type } = service.spec ?? {};
+    if (Object.keys(selector).length > 0 || type === 'ExternalName' || keyOfObject(service) === API_SERVICE) continue;
     const addresses = await listAddresses(client, service);
-    const nodes = new Set(addresses.flatMap((address) => nodeByAddress.get(address) ?? []));
+    const nodes = new Set(addresses?.flatMap((it) => nodeByAddress.get(it) ?? []) ?? listNodesNear(service, copy));
     if (nodes.size > 0) annotate(service, { [ENDPOINT_NODES]: [...nodes].join(',') });
   }
 }
 
-/** The permission is optional, and each report says that these Services are not simulated. */
-async function listAddresses(client: ClusterClient, { metadata }: Service): Promise<string[]> {
+/** Any pod of its namespace may be an endpoint of a Service whose EndpointSlices are unknown. */
+function listNodesNear({ metadata }: Service, copy: ClusterCopy): string[] {
+  const pods = objectsOf<Pod>(copy, 'pods').filter((pod) => pod.metadata.namespace === metadata.namespace);
+  return pods.flatMap(({ spec }) => spec.nodeName ?? []);
+}
+
+/** Returns undefined if the user may not list EndpointSlices. */
+async function listAddresses(client: ClusterClient, { metadata }: Service): Promise<string[] | undefined> {
   const where = pathOf(kindByType('endpointslices.discovery.k8s.io')!, metadata.namespace);
   const labelSelector = `kubernetes.io/service-name=${metadata.name}`;
   const addresses: string[] = [];
@@ -63,7 +71,8 @@ async function listAddresses(client: ClusterClient, { metadata }: Service): Prom
     for await (const slice of listObjects(client, where, JSON_TYPE, { labelSelector }))
       for (const endpoint of slice['endpoints'] ?? []) addresses.push(...endpoint.addresses);
   } catch (error) {
-    if (!(error instanceof ServerError && error.status.code === 403)) throw error;
+    if (error instanceof ServerError && error.status.code === 403) return undefined;
+    throw error;
   }
   return addresses;
 }

@@ -16,6 +16,7 @@ import { findInstallers } from './merge-manifest.js';
 import { type Change, listUsedNames } from './pod-remarks.js';
 
 const NAMES_MAX = 10;
+const SERVING_KINDS = ['Service', 'Ingress', 'Deployment', 'StatefulSet', 'DaemonSet'];
 const KINDS_WITH_DATA = ['PersistentVolumeClaim', 'PersistentVolume', 'Namespace', 'CustomResourceDefinition'];
 
 /** As `namespace/name`. */
@@ -64,7 +65,7 @@ export function findReleaseDoubts(applied: readonly Applied[], { copy, releaseOb
   // Helm installs the directory crds/ without its annotations.
   const foreign = existing.filter((object) => !releaseOf(object) && object.kind !== 'CustomResourceDefinition');
   const used = new Set(manifests.flatMap(listUsedObjects));
-  const isLoss = (object: KubeObject): boolean => KINDS_WITH_DATA.includes(object.kind) || used.has(idOf(object));
+  const isLoss = (object: KubeObject): boolean => describeLoss(object, used) !== undefined;
   const doubts = releases.flatMap((release) => {
     const dropped = omitted.filter((object) => releaseOf(object) === release);
     const ofRelease = (objects: readonly KubeObject[], text: string): Doubt[] =>
@@ -77,16 +78,22 @@ export function findReleaseDoubts(applied: readonly Applied[], { copy, releaseOb
         'would delete what the manifests lack',
       ),
       ...ofRelease(foreign, 'would refuse objects that exist outside the release'),
-      ...dropped.filter(isLoss).map((object) => doubtOfLoss(object, release)),
+      ...dropped.filter(isLoss).map((object) => doubtOfLoss(object, release, used)),
     ];
   });
   return [...doubts, ...doubtUnlistedTypes(releaseObjects), ...doubtOmittedSecrets(manifests)];
 }
 
+function describeLoss(object: KubeObject, used: ReadonlySet<string>): string | undefined {
+  if (KINDS_WITH_DATA.includes(object.kind)) return 'with its data';
+  if (used.has(idOf(object))) return 'which the manifests still use';
+  return SERVING_KINDS.includes(object.kind) ? 'which may have clients' : undefined;
+}
+
 /** It has a name of its own, so that a pipeline that accepts the release's other deletions still stops here. */
-function doubtOfLoss(object: KubeObject, release: string): Doubt {
-  const why = KINDS_WITH_DATA.includes(object.kind) ? 'with its data' : 'which the manifests still use';
-  return doubt('release-loss', idOf(object), `a Helm upgrade of ${release} would delete ${idOf(object)}, ${why}`);
+function doubtOfLoss(object: KubeObject, release: string, used: ReadonlySet<string>): Doubt {
+  const text = `a Helm upgrade of ${release} would delete ${idOf(object)}, ${describeLoss(object, used)}`;
+  return doubt('release-loss', idOf(object), text);
 }
 
 const isIngress = ({ apiVersion, kind }: KubeObject): boolean =>
