@@ -36,7 +36,8 @@ interface DiscoveredResource {
   readonly singularResource: string;
   readonly shortNames?: readonly string[];
   readonly categories?: readonly string[];
-  readonly verbs: readonly string[];
+  /** Null for a resource that has only subresources. */
+  readonly verbs: readonly string[] | null;
 }
 
 const aggregatedMediaType = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
@@ -115,7 +116,7 @@ function typesOf({ metadata, versions }: Discovered['items'][number]): ResourceT
       namespaced: found.scope === 'Namespaced',
       shortNames: found.shortNames ?? [],
       categories: found.categories ?? [],
-      verbs: found.verbs,
+      verbs: found.verbs ?? [],
     })),
   );
 }

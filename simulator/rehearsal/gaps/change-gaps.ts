@@ -1,7 +1,8 @@
 /** Finds the consequences of a question that no run shows, by comparing its objects with the copy. Pure. */
+import { startErrorOf } from '../../../actors/controllers/workloads/stateful-set/stateful-pod.js';
 import { kindOfObject } from '../../../schemas/kind-registry.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
+import { keyOfObject, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
 import { BUDGETS } from '../model/budgets.js';
 import {
   idOf,
@@ -36,18 +37,24 @@ export function findRemarks(question: Question, initial: ClusterState, hooks: re
     const { labels } = initial.of('nodes').get(name)!.metadata;
     return matchHooks(hooks, { operation: 'UPDATE', group: '', resource: 'nodes', labels }, initial);
   });
-  const services = findUnjudgedServices(question, initial, 'objects' in question ? listRollouts(question, initial) : []);
+  const services = findUnjudgedServices(
+    question,
+    initial,
+    'objects' in question ? listRollouts(question, initial) : [],
+  );
   return { ...remarks, doubts: [...unreadable, ...cordons, ...services, ...remarks.doubts] };
 }
 
-/** A run has Troupe's controller, which replaces such a pod if it can never start. That of Kubernetes waits for it. */
+/** A run has Troupe's controller, which replaces an outdated pod that cannot start. That of Kubernetes waits for it. */
 function findBlockedStatefulSets(step: ObjectStep, initial: ClusterState): string[] {
   return listRollouts(step, initial).flatMap((object) => {
-    const { podManagementPolicy, updateStrategy } = object['spec'] ?? {};
+    const { podManagementPolicy, updateStrategy, replicas, ordinals } = object['spec'] ?? {};
     if (initial.copy.isTroupe || object.kind !== 'StatefulSet') return [];
     if (podManagementPolicy === 'Parallel' || updateStrategy?.type === 'OnDelete') return [];
     const pods = [...(initial.workloads.all.get(idOf(object))?.pods.values() ?? [])];
-    const unready = pods.find((pod) => !initial.isServing(pod))?.metadata.name;
+    const stays = ({ metadata: { name, deletionTimestamp } }: Pod): boolean =>
+      !deletionTimestamp && Number(name.split('-').at(-1)) < (ordinals?.start ?? 0) + replicas;
+    const unready = pods.find((pod) => stays(pod) && startErrorOf(pod))?.metadata.name;
     return unready ? [`the rollout of ${idOf(object)} waits until its pod ${unready} is ready or deleted`] : [];
   });
 }

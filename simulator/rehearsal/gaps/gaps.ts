@@ -88,7 +88,7 @@ export class Gaps {
       !!pod.spec.readinessGates?.length && doubt('gate', workload.id, 'its readiness gates are not simulated'),
       ...requiredKeys(pod, 'Secret').map((key) => this.#doubtSecret(key)),
       ...requiredEntries(pod).map((entry) => this.#doubtEntry(entry)),
-      ...this.#nodes.findDoubts(pod, workload.id),
+      ...this.#nodes.findDoubts(pod, workload, state),
       ...requiredNames(pod, 'Volume').map((type) =>
         doubt('volume', type, `its inline ${type} volume is not simulated`),
       ),

@@ -1,5 +1,5 @@
 /** A cluster's sanitized objects, and the questions that can be asked about them. */
-import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { KubeObject, Service } from '../../../schemas/meta/object.js';
 import type { Doubt } from './doubts.js';
 
 export interface ClusterCopy {
@@ -81,8 +81,14 @@ export const REQUIRES = 'troupe-rehearsal/requires';
 
 /** On a ConfigMap: the keys that pods need and that it lacks, separated by commas. */
 export const MISSING_KEYS = 'troupe-rehearsal/missing-keys';
-/** On a Service without a selector: the nodes of the pods among its endpoints, separated by commas. */
-export const ENDPOINT_NODES = 'troupe-rehearsal/endpoint-nodes';
+/** On a Service with manual endpoints: the keys of their pods, separated by commas. Absent if they were not read. */
+export const ENDPOINT_PODS = 'troupe-rehearsal/endpoint-pods';
+
+/** The API server updates the endpoints of its own Service. */
+export function hasManualEndpoints({ metadata: { namespace, name }, spec }: Service): boolean {
+  const isApi = namespace === 'default' && name === 'kubernetes';
+  return !isApi && spec?.type !== 'ExternalName' && Object.keys(spec?.selector ?? {}).length === 0;
+}
 
 export const listAnnotated = (object: KubeObject | undefined, annotation: string): string[] =>
   object?.metadata.annotations?.[annotation]?.split(',') ?? [];

@@ -7,6 +7,7 @@ export const DOUBT_KINDS = [
   'secret-key',
   'release',
   'release-loss',
+  'release-secret',
   'conflict',
   'merge',
   'image',

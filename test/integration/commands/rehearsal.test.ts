@@ -226,12 +226,12 @@ test.serial('a Helm upgrade that drops a Role, a custom resource or a used Secre
     return JSON.parse((await runRehearse('apply', '-f', manifests, '-o', 'json', ...flags)).stdout).doubts;
   }
   const admin = ['--kubeconfig', troupe.kubeconfig];
-  t.deepEqual(await doubtsOf([workload, role, route], ...admin, '--accept', 'secret-name'), []);
+  t.deepEqual(await doubtsOf([workload, role, route], ...admin, '--accept', 'release-secret'), []);
   const [dropped, secret] = await doubtsOf([workload], ...admin, '--accept', 'secret');
   t.regex(dropped!, /would delete .*shop.role.mail/);
   t.regex(dropped!, /would delete .*shop.route.mail/);
   t.regex(secret!, /^Secret shop.login is in use and not in the manifests/);
-  t.deepEqual(await doubtsOf([workload, role], '--kubeconfig', file('reader'), '--accept', 'secret-name'), [
+  t.deepEqual(await doubtsOf([workload, role], '--kubeconfig', file('reader'), '--accept', 'release-secret'), [
     'a Helm upgrade may delete objects of types that could not be listed: routes.example.com',
   ]);
   await asReader('save', file('mail-copy'));

@@ -333,12 +333,18 @@ test.serial('what a Helm upgrade would delete or refuse is a doubt', async (t) =
   );
   for (const { metadata } of [liveConfig!, liveService!]) metadata.annotations = { ...release };
   t.regex(await apply([config(), service()], cluster), /no harm found\./);
-  t.regex(await apply([config()], cluster), /is unknown.*would delete shop.service.web.*\[release-loss.shop.service.web\]/);
+  t.regex(
+    await apply([config()], cluster),
+    /is unknown.*would delete shop.service.web.*\[release-loss.shop.service.web\]/,
+  );
   t.regex(await apply([service()], cluster), /is unknown.*would delete.*: shop.configmap.web \[release.shop.web\]/);
   t.regex(await apply([config(), service(), account()], cluster), /is unknown.*would refuse.*serviceaccount.web/);
   const labels = { 'app.kubernetes.io/managed-by': 'Helm', 'app.kubernetes.io/instance': 'web' };
   const renamed = anObject('v1', 'ConfigMap', { ...inShop('renamed'), labels });
-  t.regex(await apply([renamed], cluster), /is unknown.*would delete.*: shop.configmap.web.*would delete shop.service.web/);
+  t.regex(
+    await apply([renamed], cluster),
+    /is unknown.*would delete.*: shop.configmap.web.*would delete shop.service.web/,
+  );
   liveService!.metadata.annotations!['helm.sh/resource-policy'] = 'keep';
   const entry = (manager: string, operation: string, fieldsV1: object) => ({
     manager,
@@ -395,6 +401,7 @@ test.serial("only Troupe's StatefulSet controller replaces an outdated pod that 
   broken!.status = { phase: 'Pending', containerStatuses: [{ name: 'app', state }] } as never;
   const repaired = anApp('db', { kind: 'StatefulSet', replicas: 2, container: { image: 'app:2' } });
   t.regex(await apply([repaired], cluster), /do harm.*waits until its pod db-1 is ready or deleted/);
+  t.notRegex(await apply([{ ...repaired, spec: { ...repaired['spec'], replicas: 1 } }], cluster), /waits until/);
   const copy = { ...cluster.source.copy, isTroupe: true };
   t.regex(await apply([repaired], cluster, { copy }), /^It: no harm found/);
 });
@@ -427,6 +434,10 @@ test.serial('a Service that needs certain pods is a doubt for the steps that mov
   t.deepEqual(await doubtsOf({ action: 'lose', title: 'It', nodes: ['n1'] }), [ofLocal]);
   t.deepEqual(await doubtsOf({ action: 'weakest', failures: 1 }), [ofMember, ofLocal]);
   t.deepEqual(await doubtsOf(applyStep(cluster.source, [web({ image: 'app:2' })], 'It')), [ofLocal]);
+  t.deepEqual(await doubtsOf(applyStep(cluster.source, [web({}, { replicas: 1 })], 'It')), [ofLocal]);
+  t.deepEqual(await doubtsOf(deleteStep(cluster.source, ['pod/db-0'])), [ofMember]);
+  cluster.add(service({}, {}, 'unread'));
+  t.deepEqual(await doubtsOf(deleteStep(cluster.source, ['pod/db-1'])), ['service/shop/service/unread']);
 });
 
 test.serial("a deleted ConfigMap that pods need is harm, and another's deletion of a claim is not", async (t) => {

@@ -37,7 +37,7 @@ export const statefulPodsView = podsViewOf('StatefulSet', (pod) => ({
   finalizers: pod.metadata.finalizers ?? NO_FINALIZERS,
 }));
 
-function startErrorOf({ status }: Pod): string {
+export function startErrorOf({ status }: Pod): string {
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const waiting = containers.find(({ state }) => HOPELESS.has(state?.waiting?.reason ?? ''));
   const isHomeless = status?.conditions?.some(

@@ -116,7 +116,9 @@ export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shap
   limitranges: { spec: true },
   serviceaccounts: {},
   configmaps: {},
-  services: { spec: { ...keep('type selector internalTrafficPolicy'), ports: keep('name port targetPort protocol nodePort') } },
+  services: {
+    spec: { ...keep('type selector internalTrafficPolicy'), ports: keep('name port targetPort protocol nodePort') },
+  },
   'ingresses.networking.k8s.io': {
     spec: { ingressClassName: true, defaultBackend: backend, rules: { http: { paths: { backend } } } },
   },

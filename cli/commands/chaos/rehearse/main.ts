@@ -120,6 +120,7 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
     const copy = readCopy(resolve(from));
     return { copy, namespace: namespace ?? 'default', sanitizer: new Sanitizer('applied-'), originals: new Map() };
   }
+  // The lists of deprecated types would warn of what the user has not asked for.
   const client = await ClusterClient.connect(options, { retry: 'throttled', onWarning: undefined });
   const base = { namespace: namespace ?? client.namespace, sanitizer: new Sanitizer() };
   async function read(): Promise<Source> {

@@ -1,11 +1,14 @@
 /** Adds to a copy what follows from data that it does not keep: the keys of ConfigMaps, and manual endpoints. */
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { pathOf } from '../../../../client/resource-types.js';
+import type { IEndpoint } from '../../../../schemas/api/discovery-v1.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
-import { keyOfObject, type KubeObject, type Pod, type Service } from '../../../../schemas/meta/object.js';
+import { keyOf, keyOfObject, type KubeObject, type Pod, type Service } from '../../../../schemas/meta/object.js';
+import { hasFinished } from '../../../../schemas/workloads/drain-rules.js';
 import {
   type ClusterCopy,
-  ENDPOINT_NODES,
+  ENDPOINT_PODS,
+  hasManualEndpoints,
   MISSING_KEYS,
   objectsOf,
   requiredEntries,
@@ -14,7 +17,7 @@ import { listObjects } from './list-objects.js';
 import { annotate } from './sanitizer.js';
 
 const JSON_TYPE = 'application/json';
-const API_SERVICE = 'default/kubernetes';
+const MANUAL_SLICES = { labelSelector: 'endpointslice.kubernetes.io/managed-by!=endpointslice-controller.k8s.io' };
 
 export const keysOf = (object: KubeObject): string[] =>
   ['data', 'binaryData', 'stringData'].flatMap((field) => Object.keys(object[field] ?? {}));
@@ -35,44 +38,34 @@ export async function markMissingKeys(client: ClusterClient, copy: ClusterCopy):
   }
 }
 
-/** Records the addresses of a pod, which a copy does not keep. One on the host's network has that of its node. */
-export function recordAddresses(nodeByAddress: Map<string, string>, { spec, status }: Pod): void {
-  if (!spec.nodeName || spec.hostNetwork) return;
-  for (const { ip } of status?.podIPs ?? []) if (ip) nodeByAddress.set(ip, spec.nodeName);
+/** A copy does not keep addresses. A pod on the host's network is skipped, because it has those of its node. */
+export function recordAddresses(podByAddress: Map<string, string>, pod: Pod): void {
+  if (pod.spec.hostNetwork || hasFinished(pod)) return;
+  for (const { ip } of pod.status?.podIPs ?? []) if (ip) podByAddress.set(ip, keyOfObject(pod));
 }
 
 /** Kubernetes does not update the endpoints of a Service without a selector when their pods move. */
 export async function markManualEndpoints(
   client: ClusterClient,
   copy: ClusterCopy,
-  nodeByAddress: ReadonlyMap<string, string>,
+  podByAddress: ReadonlyMap<string, string>,
 ): Promise<void> {
-  for (const service of objectsOf<Service>(copy, 'services')) {
-    const { selector = {}, type } = service.spec ?? {};
-    if (Object.keys(selector).length > 0 || type === 'ExternalName' || keyOfObject(service) === API_SERVICE) continue;
-    const addresses = await listAddresses(client, service);
-    const nodes = new Set(addresses?.flatMap((it) => nodeByAddress.get(it) ?? []) ?? listNodesNear(service, copy));
-    if (nodes.size > 0) annotate(service, { [ENDPOINT_NODES]: [...nodes].join(',') });
-  }
-}
-
-/** Any pod of its namespace may be an endpoint of a Service whose EndpointSlices are unknown. */
-function listNodesNear({ metadata }: Service, copy: ClusterCopy): string[] {
-  const pods = objectsOf<Pod>(copy, 'pods').filter((pod) => pod.metadata.namespace === metadata.namespace);
-  return pods.flatMap(({ spec }) => spec.nodeName ?? []);
-}
-
-/** Returns undefined if the user may not list EndpointSlices. */
-async function listAddresses(client: ClusterClient, { metadata }: Service): Promise<string[] | undefined> {
-  const where = pathOf(kindByType('endpointslices.discovery.k8s.io')!, metadata.namespace);
-  const labelSelector = `kubernetes.io/service-name=${metadata.name}`;
-  const addresses: string[] = [];
+  const services = objectsOf<Service>(copy, 'services').filter(hasManualEndpoints);
+  if (services.length === 0) return;
+  const pods = new Map(services.map((service) => [keyOfObject(service), new Set<string>()]));
+  const where = pathOf(kindByType('endpointslices.discovery.k8s.io')!, undefined);
   try {
-    for await (const slice of listObjects(client, where, JSON_TYPE, { labelSelector }))
-      for (const endpoint of slice['endpoints'] ?? []) addresses.push(...endpoint.addresses);
+    for await (const slice of listObjects(client, where, JSON_TYPE, MANUAL_SLICES)) {
+      const { namespace, labels } = slice.metadata;
+      const ofService = pods.get(keyOf(namespace, labels?.['kubernetes.io/service-name'] ?? ''));
+      const addresses = ((slice['endpoints'] ?? []) as IEndpoint[]).flatMap((endpoint) => endpoint.addresses);
+      for (const pod of addresses.flatMap((address) => podByAddress.get(address) ?? [])) ofService?.add(pod);
+    }
   } catch (error) {
-    if (error instanceof ServerError && error.status.code === 403) return undefined;
+    // A Service without the annotation is a doubt.
+    if (error instanceof ServerError && error.status.code === 403) return;
     throw error;
   }
-  return addresses;
+  for (const service of services)
+    annotate(service, { [ENDPOINT_PODS]: [...pods.get(keyOfObject(service))!].join(',') });
 }

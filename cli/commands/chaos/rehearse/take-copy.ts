@@ -37,7 +37,7 @@ export function checkSize(objects: ClusterCopy['objects']): void {
 export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = new Sanitizer()): Promise<ClusterCopy> {
   const { gitVersion } = await client.get<{ gitVersion: string }>('/version');
   const [objects, unreadable] = [{} as Record<string, KubeObject[]>, [] as string[]];
-  const nodeByAddress = new Map<string, string>();
+  const podByAddress = new Map<string, string>();
   let nowMs = clock.now();
   for (const [type, fields] of Object.entries(COPIED_FIELDS)) {
     const definition = kindByType(type)!;
@@ -46,7 +46,7 @@ export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = 
     try {
       for await (const object of listServed(client, definition, accept)) {
         list.push(sanitizer.sanitize(definition, object));
-        if (type === 'pods') recordAddresses(nodeByAddress, object as Pod);
+        if (type === 'pods') recordAddresses(podByAddress, object as Pod);
         nowMs = Math.max(nowMs, parseTime(object.metadata.creationTimestamp) || 0); // This clock may be behind.
         checkSize(objects);
       }
@@ -65,7 +65,7 @@ export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = 
   }
   const copy = { takenAt: formatTime(nowMs), isTroupe: gitVersion.includes('+troupe'), unreadable, objects };
   await markMissingKeys(client, copy);
-  await markManualEndpoints(client, copy, nodeByAddress);
+  await markManualEndpoints(client, copy, podByAddress);
   return copy;
 }
 

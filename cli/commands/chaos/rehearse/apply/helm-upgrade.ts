@@ -133,7 +133,7 @@ function doubtOmittedSecrets(manifests: readonly KubeObject[]): Doubt[] {
   const text = 'is in use and not in the manifests, so a Helm upgrade deletes it if it belongs to the release';
   return [...new Set(manifests.flatMap(listUsedSecrets))]
     .filter((key) => !applied.has(key))
-    .map((key) => doubt('secret-name', key, `Secret ${key} ${text}`));
+    .map((key) => doubt('release-secret', key, `Secret ${key} ${text}`));
 }
 
 /** Helm 4 and server-side apply refuse to change a field that another manager has set, unless they are forced to. */

@@ -10,6 +10,7 @@ import { listObjects, METADATA_ONLY } from '../list-objects.js';
 
 /** Helm adds this label to every object of a release. */
 const INSTALLED_BY_HELM = { labelSelector: 'app.kubernetes.io/managed-by=Helm' };
+const OBJECTS_MAX = 50_000;
 const SKIPPED_TYPES = ['secrets', 'events', 'events.events.k8s.io'];
 
 /** Each type once, in its preferred version. Helm cannot delete the objects of a read-only API. */
@@ -36,15 +37,20 @@ async function listStoredCrds(client: ClusterClient): Promise<Set<string>> {
 }
 
 export async function readReleaseObjects(client: ClusterClient, copy: ClusterCopy): Promise<ReleaseObjects> {
+  // Kubernetes before 1.30 lacks the form of discovery that the client reads.
+  const types = await ResourceTypes.of(client).catch(() => undefined);
+  if (!types) return { objects: [], unlisted: ['all that discovery would name'] };
   const objects: KubeObject[] = [];
   const unlisted: string[] = [];
   const stored = copy.isTroupe ? await listStoredCrds(client) : undefined;
-  for (const type of listUncopiedTypes(await ResourceTypes.of(client), copy)) {
+  for (const type of listUncopiedTypes(types, copy)) {
     // Such a type has no objects, and a request would install it.
     if (stored && bundleNameOf(type.group, type.kind) && !stored.has(typeNameOf(type))) continue;
     try {
-      for await (const { metadata } of listObjects(client, pathOf(type, undefined), METADATA_ONLY, INSTALLED_BY_HELM))
-        objects.push({ apiVersion: apiVersionOf(type), kind: type.kind, metadata });
+      for await (const { metadata } of listObjects(client, pathOf(type, undefined), METADATA_ONLY, INSTALLED_BY_HELM)) {
+        if (objects.length === OBJECTS_MAX) return { objects, unlisted: [`those beyond ${OBJECTS_MAX} objects`] };
+        objects.push({ apiVersion: apiVersionOf(type), kind: type.kind, metadata: { ...metadata, managedFields: [] } });
+      }
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       unlisted.push(typeNameOf(type));
