@@ -68,6 +68,12 @@ export class ForegroundClock extends SystemClock {
   }
 }
 
+/**
+ * Node.js has a list for each duration. After a timer without a reference is cancelled, it keeps the empty list until
+ * that is due. Each watch has a random duration of up to an hour, so a long timer gets its reference back first.
+ */
+const LONG_TIMER_MS = 60_000;
+
 function startTimer(ms: number, fn: () => void, keepsAlive: boolean): Timer {
   let timeout: NodeJS.Timeout;
   const wait = (leftMs: number) => {
@@ -76,5 +82,5 @@ function startTimer(ms: number, fn: () => void, keepsAlive: boolean): Timer {
     if (!keepsAlive) timeout.unref();
   };
   wait(ms);
-  return { cancel: () => clearTimeout(timeout) };
+  return { cancel: () => clearTimeout(ms < LONG_TIMER_MS ? timeout : timeout.ref()) };
 }

@@ -77,6 +77,7 @@ export class ChangeWindow implements BudgetedWindow {
       this.#dropOldest();
       if (last.kind === 'marker') this.#quiet = { count, last };
     }
+    if (this.#first > 0) this.#compact();
   }
 
   clear(): void {
@@ -91,7 +92,10 @@ export class ChangeWindow implements BudgetedWindow {
     this.budget?.refund(this, bytes);
     this.#quiet = undefined;
     this.#changes[this.#first++] = DROPPED;
-    if (this.#first < 1024 || this.#first < this.#changes.length / 2) return;
+    if (this.#first >= 1024 && this.#first >= this.#changes.length / 2) this.#compact();
+  }
+
+  #compact(): void {
     this.#changes = this.#changes.slice(this.#first);
     this.#first = 0;
   }
