@@ -12,13 +12,13 @@ import {
   kubernetesReplacements,
   runGo,
   SHARED_MODULE,
+  SHARED_TOOLCHAIN,
   withVersion,
 } from './go-modules.js';
 
 /** The compiler is faster if it rarely collects garbage. */
 const RARE_COLLECTIONS = { GOGC: 'off', GOMEMLIMIT: '3GiB' };
-/** Go downloads this toolchain if it is not the installed one. */
-const SHARED_ENVIRONMENT = { GOTOOLCHAIN: 'go1.27.3', ...RARE_COLLECTIONS };
+const SHARED_ENVIRONMENT = { ...SHARED_TOOLCHAIN, ...RARE_COLLECTIONS };
 /** Only the standard library is optimized, because the builds take much longer than the programs run. */
 const SHARED_FLAGS = ['-trimpath', '-gcflags=all=-N -l -dwarf=false', '-gcflags=std=-dwarf=false'];
 

@@ -11,6 +11,9 @@ export const SHARED_MODULE = readFileSync(path.join(root, 'test/harness/programs
 /** Its `k8s.io/kubernetes` is the version that Troupe implements. */
 const KUBERNETES_MODULE = path.join(root, 'test/reference/oracle/kubernetes/kubelet/go.mod');
 
+/** Go downloads this toolchain if it is not the installed one. */
+export const SHARED_TOOLCHAIN = { GOTOOLCHAIN: 'go1.27.3' };
+
 export const hasGo = (): boolean => onPath('go');
 
 /** Returns the output. */
@@ -34,7 +37,7 @@ export const withVersion = (module: string): string => `${goModulePath(module)}@
 
 /** Downloads a module, and returns its read-only directory. */
 export const goModuleSource = async (module: string): Promise<string> =>
-  JSON.parse(await runGo(root, ['mod', 'download', '-json', withVersion(module)])).Dir;
+  JSON.parse(await runGo(root, ['mod', 'download', '-json', withVersion(module)], SHARED_TOOLCHAIN)).Dir;
 
 /** Returns the flags of `go mod edit`. Kubernetes requires its own libraries, such as k8s.io/api, as v0.0.0. */
 export async function kubernetesReplacements(except: readonly string[]): Promise<string[]> {

@@ -1,6 +1,7 @@
 /** The check `operator-faults`. The arguments select its parts. `TROUPE_OPERATOR_ROUNDS` repeats each. */
 import { parseAmount, selectParts } from '../../runner/parts.js';
 import { goOperator, kopfOperator, sweepOfTwin, sweepsOfBugs } from './planted.js';
+import { certManagerSweeps, jobSetSweeps, prometheusSweeps } from './public-operators.js';
 import { sweepsOnKubernetes, sweepsOnTroupe } from './rabbitmq.js';
 import { checkSweep, type Sweep } from './sweeps.js';
 
@@ -11,6 +12,9 @@ const PARTS: Readonly<Record<string, () => Promise<Sweep[]>>> = {
   'kopf-twin': async () => [sweepOfTwin(kopfOperator())],
   rabbitmq: sweepsOnTroupe,
   'rabbitmq-kubernetes': sweepsOnKubernetes,
+  jobset: jobSetSweeps,
+  'cert-manager': certManagerSweeps,
+  prometheus: prometheusSweeps,
 };
 
 const rounds = parseAmount('TROUPE_OPERATOR_ROUNDS', process.env['TROUPE_OPERATOR_ROUNDS'] ?? '1');

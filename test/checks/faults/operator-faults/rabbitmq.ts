@@ -1,5 +1,5 @@
 /** The sweeps of the RabbitMQ cluster operator 1.7.0, which has the published bugs #782 and #758. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellWord } from '../../../../schemas/text/shell-word.js';
@@ -7,11 +7,10 @@ import { Progress } from '../../../../server/process/progress.js';
 import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { goModuleSource } from '../../../harness/programs/go-modules.js';
 import { findKubernetes } from '../../../harness/programs/kubernetes/programs.js';
-import { root } from '../../../harness/source-rules.js';
 import type { Sweep } from './sweeps.js';
+import { DIRECTORY, writeJson } from './write-json.js';
 
 const MODULE = 'github.com/rabbitmq/cluster-operator@v1.7.0';
-const DIRECTORY = path.join(root, 'build/operator-faults/rabbitmq');
 /** #782: the operator deletes the StatefulSet before it resizes the claims, and forgets them if it is interrupted. */
 const SMALL_CLAIM = /PersistentVolumeClaim .*requests.storage is "10Gi" instead of "15Gi"/;
 /** #758: the operator refuses to scale down only if it has seen the larger size. */
@@ -20,28 +19,22 @@ const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
 
-function write(name: string, content: object): string {
-  mkdirSync(DIRECTORY, { recursive: true });
-  writeFileSync(path.join(DIRECTORY, name), JSON.stringify(content));
-  return path.join(DIRECTORY, name);
-}
-
 function applyBroker(replicas: number, storage: string): object {
   const spec = { replicas, persistence: { storage, storageClassName: 'expandable' } };
   const broker = { apiVersion: 'rabbitmq.com/v1beta1', kind: 'RabbitmqCluster', metadata: { name: 'shop' }, spec };
-  return { apply: write(`broker-${replicas}-${storage}.json`, broker) };
+  return { apply: writeJson(`broker-${replicas}-${storage}.json`, broker) };
 }
 
 async function prepare(provisioning: object): Promise<[resize: string, scale: string, command: string[]]> {
   const type = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' };
   const expandable = { ...type, metadata: { name: 'expandable' }, allowVolumeExpansion: true, ...provisioning };
-  const setup = [path.join(await goModuleSource(MODULE), 'config/crd'), write('class.json', expandable)];
+  const setup = [path.join(await goModuleSource(MODULE), 'config/crd'), writeJson('class.json', expandable)];
   const env = { OPERATOR_NAMESPACE: 'kube-system', KUBE_CONFIG: '$KUBECONFIG' };
   const resize = [applyBroker(1, '10Gi'), applyBroker(1, '15Gi'), { delete: 'rabbitmqcluster/shop' }];
   const scale = [1, 3, 2].map((replicas) => applyBroker(replicas, '10Gi'));
   return [
-    write('resize.json', { setup, env, steps: resize }),
-    write('scale.json', { setup, env, steps: scale }),
+    writeJson('resize.json', { setup, env, steps: resize }),
+    writeJson('scale.json', { setup, env, steps: scale }),
     [await buildGoProgram({ module: MODULE }), '--metrics-addr=0'],
   ];
 }

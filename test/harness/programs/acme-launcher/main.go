@@ -23,6 +23,7 @@ import (
 	"github.com/cert-manager/cert-manager/pkg/controller/cainjector"
 	_ "github.com/cert-manager/cert-manager/pkg/issuer/acme"
 	"github.com/cert-manager/cert-manager/pkg/issuer/acme/http/solver"
+	_ "github.com/cert-manager/cert-manager/pkg/issuer/ca"
 	_ "github.com/cert-manager/cert-manager/pkg/issuer/selfsigned"
 	"github.com/cert-manager/cert-manager/pkg/util"
 	"github.com/cert-manager/cert-manager/pkg/webhook/options"
@@ -65,6 +66,7 @@ func runController(ctx context.Context) error {
 	pflag.StringVar(&o.DefaultIssuerKind, "default-issuer-kind", "Issuer", "")
 	pflag.StringVar(&o.DefaultIssuerGroup, "default-issuer-group", "cert-manager.io", "")
 	pflag.IntVar(&o.MaxConcurrentChallenges, "max-concurrent-challenges", 60, "")
+	healthAddress := pflag.String("internal-healthz-listen-address", ":9403", "")
 	pflag.Parse()
 
 	factory := must(controller.NewContextFactory(ctx, o))
@@ -77,7 +79,7 @@ func runController(ctx context.Context) error {
 	shared.KubeSharedInformerFactory.Start(ctx.Done())
 	shared.HTTP01ResourceMetadataInformersFactory.Start(ctx.Done())
 	// The chart's liveness probe.
-	return http.ListenAndServe(":9403", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	return http.ListenAndServe(*healthAddress, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 }
 
 func runWebhook(ctx context.Context) error {
