@@ -61,6 +61,8 @@ export const chaosMutations = [
   search('frozen pods are never preempted', '&&mayPreemptFrozen)', '&&false)'),
   operator('judge/differences')('a masked value may be absent', 'wanted.has(path) && found.has(path) &&', ''),
   operator('judge/baseline')('runs may disagree about objects', 'if (disputed)', 'if (false)'),
+  operator('judge/relations')('two random values may differ', '...learnEqualities(fields, states, masks), ', ''),
+  operator('judge/relations')('a step need not change a time', " || value.includes('<time>')", ''),
   operator('cases')('a creation can be missed', '!runs[0].steps[step].hasCreated', 'true'),
   operator('cases')('a write of one run is a case', 'Math.min(OCCURRENCES_MAX, ', 'Math.max('),
 ];

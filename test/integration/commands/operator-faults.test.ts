@@ -9,6 +9,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { OperatorReport } from '../../../cli/commands/chaos/operator/report.js';
 import { program } from '../../harness/cluster/run-rehearse.js';
 import { aDefinition, isRunning, TestClusterRun } from '../../harness/cluster/test-cluster-run.js';
+import { removeTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
 import { waitFor } from '../../harness/deadlines.js';
 
 const OPERATOR = [
@@ -106,6 +107,18 @@ test.serial('a scenario or an operator that cannot be tested exits with 2 and th
     t.regex(stderr, expected);
     t.deepEqual([code, run.isClean()], [2, true]);
   }
+});
+
+test.serial('a cluster that is in use is refused before the setup', async (t) => {
+  const troupe = await startTroupe(undefined);
+  t.teardown(() => removeTroupe(troupe));
+  await troupe.kubectl.ok('create namespace shop');
+  const script = path.join(TestClusterRun.newDirectory(t), 'cluster.sh');
+  writeFileSync(script, `#!/bin/sh\necho '${troupe.kubeconfig}'\nexec cat\n`, { mode: 0o755 });
+  const { code, stderr } = await start(t, STEPS, ['--cluster-program', script, '--', ...OPERATOR]).result;
+  t.is(code, 2);
+  t.regex(stderr, /the cluster is not empty: it has Namespace shop/);
+  t.notRegex(await troupe.kubectl.ok('get crd -o name'), /widgets/);
 });
 
 for (const signal of ['SIGINT', 'SIGKILL'] as const)

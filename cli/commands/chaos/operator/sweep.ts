@@ -44,6 +44,9 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
   );
   for (const text of new Set(baseline.runs.flatMap(({ refusals }) => refusals)))
     progress.print(`Warning: without any fault, the API server refuses a write: ${text}`);
+  const panic = baseline.runs.find((run) => run.panic)?.panic;
+  if (panic)
+    progress.print(`Warning: without any fault, the operator panics and recovers, so that is no finding: ${panic}`);
   for (const i of baseline.findUnusedRules()) progress.print(`Warning: ignore[${i}] matches nothing.`);
   const cases = selectCases(listCases(baseline, scenario), settings.caseIds);
   const decider = new CaseDecider(settings, baseline);

@@ -7,6 +7,7 @@ import { Masks, matchesRule } from './masks.js';
 import { fieldsOf, isBelow } from './object-fields.js';
 import { ObjectNames } from './object-names.js';
 import { listDifferences } from './operator-finding.js';
+import { learnRelations, type Relation } from './relations.js';
 
 export interface LearnedStep {
   /** All objects at its end. */
@@ -24,6 +25,8 @@ export interface LearningRun {
   readonly steps: readonly LearnedStep[];
   readonly writes: readonly Write[];
   readonly refusals: readonly string[];
+  /** The log line of a panic from which the operator has recovered. */
+  readonly panic?: string | undefined;
 }
 
 /** They outlive their owners, and hold data. */
@@ -37,6 +40,8 @@ const isOfCluster = ({ kind, metadata: { name } }: KubeObject): boolean =>
 export class Baseline {
   readonly names: ObjectNames;
   readonly masks: Masks;
+  /** By step. */
+  readonly relations: readonly (readonly Relation[])[];
   /** The objects that Kubernetes' controllers derive from these follow from them. */
   readonly #kinds: ReadonlySet<string>;
   readonly #written: ReadonlySet<string>;
@@ -53,6 +58,8 @@ export class Baseline {
     this.#kinds = new Set([...ALWAYS_COMPARED, ...[...applied, ...runs.flatMap(written)].map(({ kind }) => kind)]);
     this.#written = new Set(runs.flatMap(written).map((object) => this.names.idOf(object)));
     for (const index of scenario.steps.keys()) this.#learnStep(index);
+    const courses = runs.map(({ steps }) => steps.map(({ objects }) => this.stateOf(objects)));
+    this.relations = scenario.steps.map((_, step) => learnRelations(courses, step, this.masks));
   }
 
   /** `writes` are those of the same run, which may have written further kinds. */

@@ -14,6 +14,8 @@ export interface Difference {
   /** Undefined if the field is absent. */
   readonly expected: string | undefined;
   readonly actual: string | undefined;
+  /** Instead of the values, if they differ between any two runs: what is wrong with this one. */
+  readonly breach?: string;
 }
 
 function compareFields(object: string, expected: KubeObject, actual: KubeObject, masks: Masks): Difference[] {

@@ -73,30 +73,44 @@ function isOmitted(kind: string, path: string, name: string, value: unknown): bo
   return HISTORY.has(name) || (mayBeAllocated && ALLOCATED.has(name) && value !== 'None');
 }
 
-function flatten(value: unknown, path: string, kind: string, fields: Map<string, string>): void {
+interface Flattened {
+  readonly kind: string;
+  readonly fields: Map<string, string>;
+  /** Formats each plain value. */
+  readonly textOf: (value: unknown) => string;
+}
+
+function flatten(value: unknown, path: string, into: Flattened): void {
+  const { kind, fields, textOf } = into;
   if (value === null || value === undefined || path === '.metadata.name' || OMITTED_PATHS[kind]?.includes(path)) return;
   if (isJsonObject(value)) {
     for (const [name, inner] of Object.entries(value))
-      if (!isOmitted(kind, path, name, inner)) flatten(inner, `${path}.${nameText(name)}`, kind, fields);
-  } else if (!Array.isArray(value)) fields.set(path, nameText(value));
+      if (!isOmitted(kind, path, name, inner)) flatten(inner, `${path}.${nameText(name)}`, into);
+  } else if (!Array.isArray(value)) fields.set(path, textOf(value));
   else if (value.some((item) => typeof item === 'object'))
-    for (const [name, item] of namedItemsOf(value)) flatten(item, `${path}[${name}]`, kind, fields);
+    for (const [name, item] of namedItemsOf(value)) flatten(item, `${path}[${name}]`, into);
   else if (value.length > 0) {
-    const items = value.map(nameText);
+    const items = value.map(textOf);
     fields.set(path, (ORDERED_LISTS.test(path) ? items : items.sort()).join(', '));
   }
 }
 
-const cache = new WeakMap<KubeObject, Fields>();
-
-export function fieldsOf(object: KubeObject): Fields {
-  if (!cache.has(object)) {
-    const fields = new Map<string, string>();
-    flatten(object, '', object.kind, fields);
-    cache.set(object, fields);
-  }
-  return cache.get(object)!;
+function cachedFlattener(textOf: Flattened['textOf']): (object: KubeObject) => Fields {
+  const cache = new WeakMap<KubeObject, Fields>();
+  return (object) => {
+    if (!cache.has(object)) {
+      const fields = new Map<string, string>();
+      flatten(object, '', { kind: object.kind, fields, textOf });
+      cache.set(object, fields);
+    }
+    return cache.get(object)!;
+  };
 }
+
+export const fieldsOf = cachedFlattener(nameText);
+
+/** The same paths, but the values keep their times and generated parts. */
+export const exactFieldsOf = cachedFlattener(String);
 
 export function differsInContent(a: KubeObject, b: KubeObject): boolean {
   const [before, after] = [fieldsOf(a), fieldsOf(b)];

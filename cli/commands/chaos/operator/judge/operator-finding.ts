@@ -23,7 +23,8 @@ const DIFFERENCES_MAX = 200;
 const valueText = (value: string | undefined): string =>
   value === undefined ? 'absent' : JSON.stringify(abbreviate(value, VALUE_CHARACTERS_MAX));
 
-function describeDifference({ object, path, expected, actual }: Difference): string {
+function describeDifference({ object, path, expected, actual, breach }: Difference): string {
+  if (breach) return `${object}: ${path} ${breach}`;
   if (path !== '') return `${object}: ${path} is ${valueText(actual)} instead of ${valueText(expected)}`;
   if (actual === '0') return `${object} is missing`;
   return expected === '0'

@@ -28,6 +28,8 @@ export interface Exit {
 export class OperatorProcess {
   /** Set if it has ended by itself, until the next `start`. */
   exit: Exit | undefined;
+  /** The first log line of a panic that controller-runtime or client-go has caught. */
+  recoveredPanic: string | undefined;
   #child: Child | undefined;
   #log: string[] = [];
 
@@ -87,6 +89,7 @@ export class OperatorProcess {
     const add = (line: string): void => {
       if (line === '') return;
       this.#log = [...this.#log.slice(1 - LOG_LINES_KEPT), abbreviate(line, LINE_CHARACTERS_MAX)];
+      if (line.includes('Observed a panic')) this.recoveredPanic ??= this.#log.at(-1);
       this.settings.onLine(line);
     };
     stream.setEncoding('utf8').on('data', (text: string) => {

@@ -1,12 +1,16 @@
 /** Waits for a step to end as it does without faults, and says what is wrong if it does not. */
 import type { Baseline } from '../judge/baseline.js';
-import { type Difference, findDifferences } from '../judge/differences.js';
+import { type Difference, findDifferences, type State } from '../judge/differences.js';
 import { findingOf, type OperatorFinding, plainFinding } from '../judge/operator-finding.js';
+import { findBreaches } from '../judge/relations.js';
 import { CONNECT_MS_MAX, findFailedCheck, isBusy, quietMsOf } from './step-conditions.js';
 import type { Trial } from './trial.js';
 
-/** How long the expected objects must stay as they are in a step without a fault: usually, and while a pod starts. */
-const QUIET_MS = { usual: 500, busy: 3_000 };
+/**
+ * How long the expected objects must stay as they are in a step without a fault: usually, if the next step has to
+ * change a time, whose resolution is a second, and while a pod starts.
+ */
+const QUIET_MS = { usual: 500, beforeChange: 1_100, busy: 3_000 };
 /** Also an operator that keeps changing objects has to finish some time. */
 const RECOVERIES_MAX = 3;
 const EXITS_MAX = 3;
@@ -16,6 +20,8 @@ const ENDLESS = { factor: 10, extra: 50, gapMs: 2_000 };
 export class StepJudge {
   /** The step that the operator has not seen, if any. */
   missedStep: number | undefined;
+  /** The objects after each step that has ended as expected. */
+  readonly #states = new Map<number, State>();
 
   constructor(
     private readonly trial: Trial,
@@ -38,6 +44,7 @@ export class StepJudge {
           `The operator does not connect again. Its last lines:\n${trial.operator.lastLines}`,
         );
       const finding = this.#findDifferentObjects(step) ?? this.#findLoop(step) ?? (await this.#findFailedCheck(step));
+      if (!finding) this.#states.set(step, this.#state);
       if (!finding || isOverdue) return finding;
     }
   }
@@ -51,7 +58,9 @@ export class StepJudge {
 
   /** A write that comes after a pause may be the one to strike, or the one that does harm. */
   #quietMsNeeded(step: number, isFaulted: boolean): number {
-    const usualMs = isBusy(this.trial) ? QUIET_MS.busy : QUIET_MS.usual;
+    const precedesChange = this.baseline.relations[step + 1]?.some(({ kind }) => kind === 'changes');
+    const calmMs = precedesChange ? QUIET_MS.beforeChange : QUIET_MS.usual;
+    const usualMs = isBusy(this.trial) ? QUIET_MS.busy : calmMs;
     const afterFaultMs = Math.max(
       this.trial.settings.scenario.quietMs,
       usualMs + this.baseline.longest(step, 'silenceMs'),
@@ -71,18 +80,26 @@ export class StepJudge {
 
   /** To exit after an error and be restarted is a way to retry. */
   #findCrash(): OperatorFinding | undefined {
-    const { exits } = this.trial;
+    const { exits, operator } = this.trial;
+    if (operator.recoveredPanic && !this.baseline.runs.some(({ panic }) => panic))
+      return plainFinding('crash', '', `The operator panics, and recovers:\n${operator.recoveredPanic}`);
     const last = exits.at(-1);
     if (!last || (!last.isPanic && exits.length < EXITS_MAX)) return undefined;
     const what = last.isPanic ? 'panics' : `${last.text}, ${exits.length} times`;
     return plainFinding('crash', '', `The operator ${what}. Its last lines:\n${last.log}`);
   }
 
+  get #state(): State {
+    return this.baseline.stateOf(this.trial.mirror.objects, this.trial.recorder.writes);
+  }
+
   #findDifferentObjects(step: number): OperatorFinding | undefined {
-    const [{ baseline }, { mirror, recorder, settings }] = [this, this.trial];
-    const actual = baseline.stateOf(mirror.objects, recorder.writes);
+    const [{ baseline }, { recorder, settings }, actual] = [this, this.trial, this.#state];
     const all = findDifferences(baseline.expectedAfter(step, recorder.writes), actual, baseline.masks);
-    const differences = all.filter((difference) => !this.#stemsFromMissedStep(difference));
+    const differences = [
+      ...all.filter((difference) => !this.#stemsFromMissedStep(difference)),
+      ...findBreaches(baseline.relations[step]!, this.#states.get(step - 1), actual, baseline.masks),
+    ];
     const isAfterDeletion = settings.scenario.steps[step]!.action.kind === 'delete';
     return differences.length > 0 ? findingOf(differences, actual, isAfterDeletion) : undefined;
   }

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterClient } from '../../../../../client/cluster-client.js';
+import { ClusterClient, ServerError } from '../../../../../client/cluster-client.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { nameOf, Story } from '../../../../../simulator/extension/findings/story.js';
 import { ApiProxy } from '../../../test-cluster/proxy/api-proxy.js';
@@ -20,9 +20,10 @@ const POLL_MS = 100;
 const WATCHES_OPENED_MS = 500;
 /** One that opens none may poll. */
 const WITHOUT_WATCH_MS = 10_000;
-const USED_KINDS = ['Pod', 'PersistentVolumeClaim', 'Deployment', 'StatefulSet'];
+const USED_KINDS = ['Pod', 'PersistentVolumeClaim', 'Deployment', 'StatefulSet', 'Secret'];
 /** kind has its provisioner in the second. */
 const SYSTEM_NAMESPACES = ['kube-system', 'local-path-storage'];
+const INITIAL_NAMESPACES = [...SYSTEM_NAMESPACES, 'default', 'kube-public', 'kube-node-lease'];
 
 export interface TrialSettings {
   readonly scenario: Scenario;
@@ -165,14 +166,18 @@ export class Trial {
     for (const [where, lock] of this.recorder.locks)
       await this.client
         .json('PATCH', where, { body: releaseOf(lock), contentType: 'application/merge-patch+json' })
-        .catch(() => {});
+        .catch((error: unknown) => {
+          if (!(error instanceof ServerError && error.status.code === 404)) throw error;
+        });
   }
 }
 
 /** A scenario overwrites and deletes objects, and a `--cluster-program` may print the wrong kubeconfig. */
 function requireUnused(objects: readonly KubeObject[]): void {
-  const isOfUser = ({ kind, metadata: { namespace = '' } }: KubeObject): boolean =>
-    USED_KINDS.includes(kind) && !SYSTEM_NAMESPACES.includes(namespace);
+  const isOfUser = ({ kind, metadata: { namespace = '', name } }: KubeObject): boolean =>
+    kind === 'Namespace'
+      ? !INITIAL_NAMESPACES.includes(name)
+      : USED_KINDS.includes(kind) && !SYSTEM_NAMESPACES.includes(namespace);
   const found = objects.find(isOfUser);
   if (found)
     throw new Error(`the cluster is not empty: it has ${nameOf(found)}. --cluster-program must start a new one`);

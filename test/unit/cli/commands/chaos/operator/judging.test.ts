@@ -4,6 +4,7 @@ import { listCases } from '../../../../../../cli/commands/chaos/operator/cases.j
 import { Baseline, type LearningRun } from '../../../../../../cli/commands/chaos/operator/judge/baseline.js';
 import { findDifferences } from '../../../../../../cli/commands/chaos/operator/judge/differences.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
+import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
 import {
   DEFAULT_TIMES,
@@ -122,4 +123,33 @@ test('only writes that all runs share are cases, and only an update can be misse
     listCases(new Baseline(runs, scenario), scenario).map(({ id }) => id),
     ['miss:2', ...ofWrite(1), ...ofWrite(2)],
   );
+});
+
+test('values that vary must still be equal, change and stay as they do without faults', (t) => {
+  const objectsOf = (server: string, client: string, second: number) => [
+    aMap('server', { data: { password: server } }, {}, 'Secret'),
+    aMap('client', { data: { password: client } }, {}, 'Secret'),
+    aMap('web', { spec: { restartedAt: `2031-05-01T00:00:0${second}Z` } }, {}, 'Deployment'),
+  ];
+  const runs = ['a', 'b', 'c'].map((password) => {
+    const [created, updated] = [objectsOf(password, password, 1), objectsOf(password, password, 2)];
+    return {
+      steps: [[], created, updated].map((it) => aStep(it)),
+      writes: created.map((it) => aWrite(it)),
+      refusals: [],
+    };
+  });
+  const baseline = new Baseline(runs, aScenario({ steps: [START, START, START] }));
+  function judge(objects: KubeObject[]): string {
+    const [before, after] = [baseline.stateOf(objectsOf('x', 'x', 5)), baseline.stateOf(objects)];
+    const breaches = findBreaches(baseline.relations[2]!, before, after, baseline.masks);
+    return breaches.length > 0 ? findingOf(breaches, after, false).message : 'same';
+  }
+  t.is(judge(objectsOf('x', 'x', 6)), 'same');
+  t.is(
+    judge(objectsOf('x', 'x', 5)),
+    'Deployment default/web: .spec.restartedAt has not changed in this step, but should have',
+  );
+  t.regex(judge(objectsOf('x', 'y', 6)), /client: .data.password differs from .data.password of Secret default.server/);
+  t.regex(judge(objectsOf('y', 'y', 6)), /^Secret default.server: .data.password has changed in this step/);
 });
