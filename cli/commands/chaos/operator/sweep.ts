@@ -3,6 +3,7 @@ import { Progress } from '../../../../server/process/progress.js';
 import { CaseDecider, type CaseResult } from './case-decider.js';
 import { type Case, listCases } from './cases.js';
 import { Baseline } from './judge/baseline.js';
+import { findFaultlessLoop, WITHOUT_FAULT } from './judge/faultless-loop.js';
 import { learn } from './run/learn.js';
 import type { TrialSettings } from './run/trial.js';
 
@@ -50,6 +51,7 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
   for (const i of baseline.findUnusedRules()) progress.print(`Warning: ignore[${i}] matches nothing.`);
   const cases = selectCases(listCases(baseline, scenario), settings.caseIds);
   const decider = new CaseDecider(settings, baseline);
+  const wantsLoop = settings.caseIds.length === 0 || settings.caseIds.includes(WITHOUT_FAULT);
   let done = 0;
   const results = await mapAtOnce(cases, jobs, async (planned): Promise<CaseResult> => {
     const notRun = { id: planned.id, result: 'not run', story: [] } as const;
@@ -63,11 +65,11 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
     progress.print(`[${++done}/${cases.length}] ${planned.id}: ${result.result}`);
     return settings.caseIds.length > 0 || result.result === 'failed' ? result : { ...result, story: [] };
   });
-  return { baseline, results };
+  return { baseline, results: [...(wantsLoop ? findFaultlessLoop(baseline) : []), ...results] };
 }
 
 function selectCases(all: readonly Case[], ids: readonly string[]): readonly Case[] {
-  const unknown = ids.find((id) => !all.some((it) => it.id === id));
+  const unknown = ids.find((id) => id !== WITHOUT_FAULT && !all.some((it) => it.id === id));
   if (unknown !== undefined)
     throw new Error(
       `the runs without faults have no case ${unknown}. They have:\n${all.map(({ id }) => id).join('\n')}`,

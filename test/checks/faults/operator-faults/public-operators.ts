@@ -41,6 +41,7 @@ export async function jobSetSweeps(): Promise<Sweep[]> {
     apiVersion: 'config.jobset.x-k8s.io/v1alpha1',
     kind: 'Configuration',
     webhook: { port: -1 },
+    leaderElection: { resourceNamespace: 'kube-system' },
     internalCertManagement: { enable: false },
   });
   const program = await buildGoProgram({ module: JOB_SET, sharesLibraries: true });
@@ -73,7 +74,8 @@ export async function certManagerSweeps(): Promise<Sweep[]> {
   const program = path.join(DIRECTORY, 'controller');
   rmSync(program, { force: true });
   symlinkSync(await buildGoProgram(CERT_MANAGER), program);
-  const command = [program, '--internal-healthz-listen-address=127.0.0.1:0'];
+  const line = 'exec "$0" --kubeconfig "$KUBECONFIG" --internal-healthz-listen-address=127.0.0.1:0';
+  const command = ['sh', '-c', line, program];
   return [{ title: 'cert-manager', flags, command, expected: [] }];
 }
 

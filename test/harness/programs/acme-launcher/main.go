@@ -66,6 +66,7 @@ func runController(ctx context.Context) error {
 	pflag.StringVar(&o.DefaultIssuerKind, "default-issuer-kind", "Issuer", "")
 	pflag.StringVar(&o.DefaultIssuerGroup, "default-issuer-group", "cert-manager.io", "")
 	pflag.IntVar(&o.MaxConcurrentChallenges, "max-concurrent-challenges", 60, "")
+	pflag.StringVar(&o.Kubeconfig, "kubeconfig", "", "")
 	healthAddress := pflag.String("internal-healthz-listen-address", ":9403", "")
 	pflag.Parse()
 

@@ -1,5 +1,6 @@
 /** What the runs without faults have in common. Pure. */
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import type { StoryLine } from '../../../../../simulator/extension/findings/story.js';
 import type { Write } from '../run/write-recorder.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { findDifferences, type State } from './differences.js';
@@ -25,6 +26,7 @@ export interface LearningRun {
   readonly steps: readonly LearnedStep[];
   readonly writes: readonly Write[];
   readonly refusals: readonly string[];
+  readonly story?: readonly StoryLine[];
   /** The log line of a panic from which the operator has recovered. */
   readonly panic?: string | undefined;
 }

@@ -22,7 +22,7 @@ export function learn(settings: TrialSettings): Promise<LearningRun> {
         trial,
         'the operator has written nothing. Check that it watches the namespace and kind of the steps',
       );
-    return { steps, writes, refusals: [...refusals], panic: trial.operator.recoveredPanic };
+    return { steps, writes, refusals: [...refusals], story: trial.story.lines, panic: trial.operator.recoveredPanic };
   });
 }
 

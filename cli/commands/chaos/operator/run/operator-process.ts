@@ -2,13 +2,19 @@
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { type Child, startProgram } from '../../../../../runtime/programs/start-program.js';
-import { abbreviate } from '../../../../../simulator/extension/findings/story.js';
 import type { Watchdog } from '../../../test-cluster/watchdog.js';
 import { killGroup } from './kill-group.js';
 
 const LOG_LINES_KEPT = 200;
 const LOG_LINES_SHOWN = 10;
-const LINE_CHARACTERS_MAX = 500;
+const LINE_CHARACTERS_MAX = 16_384;
+/** A structured log line has its message near the start, and its error at the end. */
+const SHOWN_CHARACTERS = { start: 100, end: 190 };
+
+function shorten(line: string): string {
+  const { start, end } = SHOWN_CHARACTERS;
+  return line.length > start + end ? `${line.slice(0, start)} … ${line.slice(-end)}` : line;
+}
 
 export interface OperatorSettings {
   readonly command: readonly string[];
@@ -88,9 +94,9 @@ export class OperatorProcess {
     let rest = '';
     const add = (line: string): void => {
       if (line === '') return;
-      this.#log = [...this.#log.slice(1 - LOG_LINES_KEPT), abbreviate(line, LINE_CHARACTERS_MAX)];
+      this.#log = [...this.#log.slice(1 - LOG_LINES_KEPT), shorten(line)];
       if (line.includes('Observed a panic')) this.recoveredPanic ??= this.#log.at(-1);
-      this.settings.onLine(line);
+      this.settings.onLine(shorten(line));
     };
     stream.setEncoding('utf8').on('data', (text: string) => {
       const lines = (rest + text).split('\n');

@@ -43,7 +43,7 @@ export class StepJudge {
           '',
           `The operator does not connect again. Its last lines:\n${trial.operator.lastLines}`,
         );
-      const finding = this.#findDifferentObjects(step) ?? this.#findLoop(step) ?? (await this.#findFailedCheck(step));
+      const finding = this.#findLoop(step) ?? this.#findDifferentObjects(step) ?? (await this.#findFailedCheck(step));
       if (!finding) this.#states.set(step, this.#state);
       if (!finding || isOverdue) return finding;
     }

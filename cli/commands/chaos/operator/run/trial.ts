@@ -20,6 +20,8 @@ const POLL_MS = 100;
 const WATCHES_OPENED_MS = 500;
 /** One that opens none may poll. */
 const WITHOUT_WATCH_MS = 10_000;
+/** In development mode, controller-runtime logs its own stack with every error. */
+const LIBRARY_FRAME = /^\s*\S*(sigs\.k8s\.io\/controller-runtime|k8s\.io\/apimachinery)\S*( \+0x\w+)?$/;
 const USED_KINDS = ['Pod', 'PersistentVolumeClaim', 'Deployment', 'StatefulSet', 'Secret'];
 /** kind has its provisioner in the second. */
 const SYSTEM_NAMESPACES = ['kube-system', 'local-path-storage'];
@@ -69,7 +71,9 @@ export class Trial {
     this.recorder = new WriteRecorder(client, ({ text }) => this.story.add('operator', text));
     proxy.intercept = (write) => this.recorder.intercept(write);
     const env = operatorEnvironment(scenario.env, proxy.kubeconfigPath, watchdog.directory);
-    const onLine = (line: string) => this.story.add('log', line, true);
+    const onLine = (line: string): void => {
+      if (!LIBRARY_FRAME.test(line)) this.story.add('log', line, true);
+    };
     this.operator = new OperatorProcess({ command, cwd, env, watchdog, onLine });
   }
 

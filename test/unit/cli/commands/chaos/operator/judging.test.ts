@@ -3,6 +3,7 @@ import test from 'ava';
 import { listCases } from '../../../../../../cli/commands/chaos/operator/cases.js';
 import { Baseline, type LearningRun } from '../../../../../../cli/commands/chaos/operator/judge/baseline.js';
 import { findDifferences } from '../../../../../../cli/commands/chaos/operator/judge/differences.js';
+import { findFaultlessLoop } from '../../../../../../cli/commands/chaos/operator/judge/faultless-loop.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
@@ -152,4 +153,20 @@ test('values that vary must still be equal, change and stay as they do without f
   );
   t.regex(judge(objectsOf('x', 'y', 6)), /client: .data.password differs from .data.password of Secret default.server/);
   t.regex(judge(objectsOf('y', 'y', 6)), /^Secret default.server: .data.password has changed in this step/);
+});
+
+test('a time that is rewritten in a loop is a finding, and a heartbeat is not', (t) => {
+  function judge(gapMs: number, ignore: IgnoreRule[] = []): string[] {
+    const writes = Array.from({ length: 12 }, (_, i) => ({
+      ...aWrite(aMap('a')),
+      atMs: i * gapMs,
+      changesOnlyTimes: true,
+    }));
+    const run = { steps: [aStep([aMap('a')])], writes, refusals: [] };
+    const results = findFaultlessLoop(new Baseline([run, run, run], aScenario({ ignore })));
+    return results.map(({ id, finding }) => `${id} ${finding!.type}`);
+  }
+  t.deepEqual(judge(200), ['no-fault endless-writes']);
+  t.deepEqual(judge(1_000), []);
+  t.deepEqual(judge(200, [{ kind: 'ConfigMap', name: undefined, path: '.status' }]), []);
 });
