@@ -16,7 +16,7 @@ export interface WriteCase {
 export type Case = { readonly id: string; readonly step: number } & (
   | WriteCase
   | { readonly fault: 'lag'; readonly type: string }
-  | { readonly fault: 'miss' }
+  | { readonly fault: 'miss' | 'down' }
 );
 
 /** A status that is written more often than this is written in a loop or by a timer. */
@@ -50,9 +50,19 @@ function listMissCases({ runs }: Baseline, { steps }: Scenario): Case[] {
     .map((step): Case => ({ id: `miss:${step}`, step, fault: 'miss' }));
 }
 
+/** The operator then gets no event for the step, which shows a cleanup that lacks a finalizer. */
+function listDownCases({ steps }: Scenario): Case[] {
+  return [...steps.keys()].slice(1).map((step): Case => ({ id: `down:${step}`, step, fault: 'down' }));
+}
+
 /** The kinds of faults take turns, so that a budget samples all of them. Repeated writes of one object come last. */
 export function listCases(baseline: Baseline, scenario: Scenario): Case[] {
-  const groups = [listMissCases(baseline, scenario), ...listWriteCases(baseline), listLagCases(baseline)];
+  const groups = [
+    listMissCases(baseline, scenario),
+    listDownCases(scenario),
+    ...listWriteCases(baseline),
+    listLagCases(baseline),
+  ];
   const isRepeated = (it: Case): number => Number('occurrence' in it && it.occurrence > 1);
   const ranked = groups.flatMap((group) =>
     group.toSorted((a, b) => isRepeated(a) - isRepeated(b)).map((it, turn) => ({ it, turn })),

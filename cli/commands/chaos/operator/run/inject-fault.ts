@@ -32,7 +32,8 @@ export class Fault {
     const { planned, trial } = this;
     if (planned.fault === 'miss') return this.#missStep(planned.step);
     if (planned.fault === 'lag') this.#delayEvents(planned.type);
-    else this.#awaitWrite(planned);
+    else if ('place' in planned) this.#awaitWrite(planned);
+    else this.#stopOperator();
     await trial.beginStep(planned.step);
     return planned.step;
   }
@@ -44,6 +45,12 @@ export class Fault {
   #note(text: string): void {
     this.hasStruck = true;
     this.trial.noteFault(text);
+  }
+
+  /** The trial restarts it when it next waits, which is after the step. */
+  #stopOperator(): void {
+    this.trial.crashOperator();
+    this.#note('the operator is killed, and is down during the next step');
   }
 
   #awaitWrite({ fault, place, occurrence }: WriteCase): void {

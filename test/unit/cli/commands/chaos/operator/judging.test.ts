@@ -122,7 +122,7 @@ test('only writes that all runs share are cases, and only an update can be misse
     ['kill', 'timeout', 'fail'].map((fault) => `${fault}:1:create:configmaps/default/a:${n}`);
   t.deepEqual(
     listCases(new Baseline(runs, scenario), scenario).map(({ id }) => id),
-    ['miss:2', ...ofWrite(1), ...ofWrite(2)],
+    ['miss:2', 'down:1', ...ofWrite(1), 'down:2', 'down:3', ...ofWrite(2)],
   );
 });
 
