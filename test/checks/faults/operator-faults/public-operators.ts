@@ -5,11 +5,14 @@ import { anObject } from '../../../harness/addons/manifests.js';
 import { CERT_MANAGER } from '../../../harness/programs/acme-programs.js';
 import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { goModuleSource } from '../../../harness/programs/go-modules.js';
+import { caseOnKubernetes } from './kubernetes/cluster-program.js';
 import type { Sweep } from './sweeps.js';
 import { DIRECTORY, writeJson } from './write-json.js';
 
 const JOB_SET = 'sigs.k8s.io/jobset@v0.13.0';
 const PROMETHEUS_OPERATOR = 'github.com/prometheus-operator/prometheus-operator';
+/** cert-manager issues a certificate again and again until its cache has the Secret that it has written. */
+const REPEATED_ISSUANCE = /in lag:\d:secrets: .*status.revision is/s;
 
 const apply = (name: string, ...items: object[]) => ({
   apply: writeJson(`${name}.json`, { apiVersion: 'v1', kind: 'List', items }),
@@ -76,7 +79,12 @@ export async function certManagerSweeps(): Promise<Sweep[]> {
   symlinkSync(await buildGoProgram(CERT_MANAGER), program);
   const line = 'exec "$0" --kubeconfig "$KUBECONFIG" --internal-healthz-listen-address=127.0.0.1:0';
   const command = ['sh', '-c', line, program];
-  return [{ title: 'cert-manager', flags, command, expected: [] }];
+  const expected = [REPEATED_ISSUANCE];
+  const confirming = [...flags, ...(await caseOnKubernetes('lag:1:secrets'))];
+  return [
+    { title: 'cert-manager on Kubernetes', flags: confirming, command, expected },
+    { title: 'cert-manager', flags, command, expected },
+  ];
 }
 
 export async function prometheusSweeps(): Promise<Sweep[]> {

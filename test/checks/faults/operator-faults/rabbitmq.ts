@@ -1,14 +1,10 @@
 /** The sweeps of the RabbitMQ cluster operator 1.7.0, which has the published bugs #782 and #758. */
-import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { shellWord } from '../../../../schemas/text/shell-word.js';
-import { Progress } from '../../../../server/process/progress.js';
 import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { goModuleSource } from '../../../harness/programs/go-modules.js';
-import { findKubernetes } from '../../../harness/programs/kubernetes/programs.js';
+import { caseOnKubernetes } from './kubernetes/cluster-program.js';
 import type { Sweep } from './sweeps.js';
-import { DIRECTORY, writeJson } from './write-json.js';
+import { writeJson } from './write-json.js';
 
 const MODULE = 'github.com/rabbitmq/cluster-operator@v1.7.0';
 /** #782: the operator deletes the StatefulSet before it resizes the claims, and forgets them if it is interrupted. */
@@ -64,21 +60,10 @@ export async function sweepsOnTroupe(): Promise<Sweep[]> {
 
 export async function sweepsOnKubernetes(): Promise<Sweep[]> {
   const [resize, scale, command] = await prepare({ provisioner: 'example.com' });
-  const kubernetes = await findKubernetes(undefined, new Progress());
-  if (!kubernetes) throw new Error("Kubernetes' programs need Debian and micromamba");
-  const words = [process.execPath, fileURLToPath(new URL('kubernetes/main.js', import.meta.url)), kubernetes.path];
-  const program = path.join(DIRECTORY, 'kubernetes.sh');
-  writeFileSync(program, `#!/bin/sh\nexec ${words.map(shellWord).join(' ')}\n`, { mode: 0o755 });
-  const flagsOf = (scenario: string, id: string) => [
-    '--cluster-program',
-    program,
-    '--scenario',
-    scenario,
-    '--case',
-    id,
-  ];
+  const resizing = ['--scenario', resize, ...(await caseOnKubernetes(RESIZING))];
+  const scaling = ['--scenario', scale, ...(await caseOnKubernetes('miss:2'))];
   return [
-    { title: 'RabbitMQ resizes on Kubernetes', flags: flagsOf(resize, RESIZING), command, expected: [SMALL_CLAIM] },
-    { title: 'RabbitMQ scales on Kubernetes', flags: flagsOf(scale, 'miss:2'), command, expected: [OTHER_REPLICAS] },
+    { title: 'RabbitMQ resizes on Kubernetes', flags: resizing, command, expected: [SMALL_CLAIM] },
+    { title: 'RabbitMQ scales on Kubernetes', flags: scaling, command, expected: [OTHER_REPLICAS] },
   ];
 }

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startProgram } from '../../../../../runtime/programs/start-program.js';
+import { BUNDLE_NAMES, BUNDLES_FLAG } from '../../../../../schemas/custom/crd-bundles.js';
 import { splitLines } from '../../../../../schemas/encoding/split-lines.js';
 import { killGroup } from './kill-group.js';
 
@@ -9,8 +10,16 @@ import { killGroup } from './kill-group.js';
 const START_MS_MAX = 300_000;
 const STOP_MS_MAX = 60_000;
 const ERROR_CHARACTERS_MAX = 2_000;
-/** Operators often require their pods to be on different nodes. */
-const OWN_FLAGS = ['--nodes=3', '--skip-probe-delays', '--until-stdin-closes'];
+/**
+ * Operators often require their pods to be on different nodes. Kubernetes has none of the bundled CRDs, and to follow
+ * them would double a cluster's CPU time.
+ */
+const OWN_FLAGS = [
+  '--nodes=3',
+  '--skip-probe-delays',
+  '--until-stdin-closes',
+  `${BUNDLES_FLAG}=${BUNDLE_NAMES.join()}`,
+];
 
 export interface TrialCluster {
   readonly kubeconfigPath: string;
