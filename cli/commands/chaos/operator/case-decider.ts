@@ -13,7 +13,7 @@ export interface CaseResult {
   readonly result: (typeof RESULTS)[number];
   /** Also if it was not confirmed. */
   readonly finding?: CaseRun['finding'];
-  /** Why it was aborted or not reached, if that is known. */
+  /** Why it was aborted or not reached, if that is known. If it has passed, what the operator has created in excess. */
   readonly cause?: string | undefined;
   readonly story: readonly StoryLine[];
 }
@@ -31,7 +31,7 @@ export class CaseDecider {
     const { id } = planned;
     let run = await this.#runUntilStruck(planned);
     if (run.finding && (await this.#comesByItself(run.finding))) run = await this.#runUntilStruck(planned);
-    const { hasStruck, finding, obstacle: cause, story } = run;
+    const { hasStruck, finding, remark: cause, story } = run;
     if (!finding) return { id, result: hasStruck ? 'passed' : 'not reached', cause, story };
     const second = (await this.#runUntilStruck(planned)).finding;
     return { id, result: second && recurs(finding, second) ? 'failed' : 'not confirmed', finding, story };

@@ -55,7 +55,7 @@ function listDownCases({ steps }: Scenario): Case[] {
   return [...steps.keys()].slice(1).map((step): Case => ({ id: `down:${step}`, step, fault: 'down' }));
 }
 
-/** The kinds of faults take turns, so that a budget samples all of them. Repeated writes of one object come last. */
+/** The kinds of faults and the steps take turns, so that a budget samples all. Repeated writes of one object come last. */
 export function listCases(baseline: Baseline, scenario: Scenario): Case[] {
   const groups = [
     listMissCases(baseline, scenario),
@@ -64,7 +64,8 @@ export function listCases(baseline: Baseline, scenario: Scenario): Case[] {
     listLagCases(baseline),
   ];
   const isRepeated = (it: Case): number => Number('occurrence' in it && it.occurrence > 1);
-  const ranked = groups.flatMap((group) =>
+  const byStep = groups.flatMap((group) => [...Map.groupBy(group, ({ step }) => step).values()]);
+  const ranked = byStep.flatMap((group) =>
     group.toSorted((a, b) => isRepeated(a) - isRepeated(b)).map((it, turn) => ({ it, turn })),
   );
   return ranked.sort((a, b) => isRepeated(a.it) - isRepeated(b.it) || a.turn - b.turn).map(({ it }) => it);

@@ -19,7 +19,7 @@ interface OperatorOptions {
   readonly output?: 'json';
 }
 
-const EXIT_CODES = { passed: 0, failed: 1, untested: 2, interrupted: 130 };
+const EXIT_CODES = { passed: 0, failed: 1, untested: 2, incomplete: 3, interrupted: 130 };
 
 /** npm runs scripts in the package's directory. */
 const userDirectory = (): string => process.env['INIT_CWD'] ?? process.cwd();

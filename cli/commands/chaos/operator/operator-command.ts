@@ -9,7 +9,7 @@ import { parseJsonFormat } from '../../../flags/shared-flags.js';
 /** Each job has a cluster of about 150 MB. */
 const JOBS_MAX = 64;
 const EXIT_CODES =
-  '\nExits with code 0 if no fault had a lasting effect, 1 for a finding, and 2 if it could not test.\n';
+  '\nExits with code 0 if no fault had a lasting effect, 1 for a finding, 2 if it could not test,\nand 3 if --budget has left cases out.\n';
 
 function parseBudget(text: string): number {
   const ms = parseDurationMs(text) ?? 0;

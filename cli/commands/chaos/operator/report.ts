@@ -13,8 +13,11 @@ export interface ReportedFinding extends Omit<OperatorFinding, 'subject'> {
 }
 
 export interface OperatorReport {
-  /** `untested` if at most half of the cases that ran have passed, or if one was aborted, or was asked for and has not. */
-  readonly verdict: 'passed' | 'failed' | 'untested';
+  /**
+   * `untested` if at most half of the cases that ran have passed, or if one was aborted, or was asked for and has not.
+   * Otherwise `incomplete` if some were not run.
+   */
+  readonly verdict: 'passed' | 'failed' | 'untested' | 'incomplete';
   readonly findings: readonly ReportedFinding[];
   readonly cases: readonly Pick<CaseResult, 'id' | 'result' | 'cause'>[];
   /** The fields that vary without any fault, by object. They are not compared. */
@@ -23,9 +26,9 @@ export interface OperatorReport {
 
 const ADVICE: Readonly<Record<OperatorFindingType, string>> = {
   'different-result':
-    'Derive each write from the current objects, not from an earlier write or event. If the difference is intended, add it to `ignore`.',
+    'Return every error, and derive each write from the current objects, not from an earlier write or event. If the difference is intended, add it to `ignore`.',
   duplicate: "Derive the name from the owner's, so that a repeated create cannot succeed.",
-  orphan: 'Give it an ownerReference, or store a finalizer before you create it.',
+  orphan: 'Give it an ownerReference, or a finalizer that is stored before you create it and removed after it is gone.',
   'stuck-finalizer': 'The cleanup must also succeed if its work is already done, or was never needed.',
   'endless-writes': 'Each write starts another reconciliation. Write only when something has to change.',
   crash: 'Check every error, and expect objects that are missing, half made or out of date.',
@@ -37,9 +40,8 @@ function verdictOf(results: readonly CaseResult[], isSelection: boolean): Operat
   const countOf = (wanted: CaseResult['result']): number => results.filter(({ result }) => result === wanted).length;
   if (countOf('failed') > 0) return 'failed';
   if (isSelection) return countOf('passed') === results.length ? 'passed' : 'untested';
-  return countOf('aborted') === 0 && 2 * countOf('passed') > results.length - countOf('not run')
-    ? 'passed'
-    : 'untested';
+  if (countOf('aborted') > 0 || 2 * countOf('passed') <= results.length - countOf('not run')) return 'untested';
+  return countOf('not run') > 0 ? 'incomplete' : 'passed';
 }
 
 /** `isSelection` is set if the user has named the cases. Only then do stories have the operator's log. */
@@ -76,11 +78,13 @@ export function reportText(report: OperatorReport, { results }: Sweep, isSelecti
   const counts = RESULTS.flatMap((it) => (idsOf(it).length > 0 ? `${idsOf(it).length} ${it}` : []));
   const stories = results.filter(({ result }) => isSelection && !['failed', 'aborted', 'not run'].includes(result));
   const masks = Object.entries(report.masks).map(([object, paths]) => `${object}: ${listSome(paths, ', ')}`);
+  const repaired = withResult('passed').flatMap(({ id, cause }) => (cause ? `${id}: ${cause}` : []));
   const once = withResult('not confirmed').map(({ id, finding }) => `${id}: ${finding!.message.split('\n')[0]}`);
   return [
     ...section('Not compared, because they vary without any fault', masks),
     ...stories.map(({ id, result, story }) => `${id}: ${result}\n${formatStory(story, true)}`),
     ...report.findings.map((finding) => describeFinding(finding, isSelection)),
+    ...section('Passed, but created objects that it had to delete again', repaired),
     ...section('Not confirmed, because a second run ended differently', once),
     ...section('Not reached, so the fault never struck', idsOf('not reached')),
     ...section('Aborted', idsOf('aborted')),

@@ -3,7 +3,7 @@ import { Progress } from '../../../../server/process/progress.js';
 import { CaseDecider, type CaseResult } from './case-decider.js';
 import { type Case, listCases } from './cases.js';
 import { Baseline } from './judge/baseline.js';
-import { findFaultlessLoop, WITHOUT_FAULT } from './judge/faultless-loop.js';
+import { describeWrites, findFaultlessLoop, requireReady, WITHOUT_FAULT } from './judge/faultless-runs.js';
 import { learn } from './run/learn.js';
 import type { TrialSettings } from './run/trial.js';
 
@@ -43,12 +43,8 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
     await progress.step(`Learning from ${LEARNING_RUNS} runs without faults`, learnAll),
     scenario,
   );
-  for (const text of new Set(baseline.runs.flatMap(({ refusals }) => refusals)))
-    progress.print(`Warning: without any fault, the API server refuses a write: ${text}`);
-  const panic = baseline.runs.find((run) => run.panic)?.panic;
-  if (panic)
-    progress.print(`Warning: without any fault, the operator panics and recovers, so that is no finding: ${panic}`);
-  for (const i of baseline.findUnusedRules()) progress.print(`Warning: ignore[${i}] matches nothing.`);
+  for (const line of [...describeWrites(baseline, scenario), ...listWarnings(baseline)]) progress.print(line);
+  requireReady(baseline, scenario);
   const cases = selectCases(listCases(baseline, scenario), settings.caseIds);
   const decider = new CaseDecider(settings, baseline);
   const wantsLoop = settings.caseIds.length === 0 || settings.caseIds.includes(WITHOUT_FAULT);
@@ -66,6 +62,16 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
     return settings.caseIds.length > 0 || result.result === 'failed' ? result : { ...result, story: [] };
   });
   return { baseline, results: [...(wantsLoop ? findFaultlessLoop(baseline) : []), ...results] };
+}
+
+function listWarnings(baseline: Baseline): string[] {
+  const refusals = new Set(baseline.runs.flatMap((run) => run.refusals));
+  const panics = baseline.runs.flatMap(({ panic }) => panic ?? []).slice(0, 1);
+  return [
+    ...[...refusals].map((text) => `without any fault, the API server refuses a write: ${text}`),
+    ...panics.map((line) => `without any fault, the operator panics and recovers, so that is no finding: ${line}`),
+    ...baseline.findUnusedRules().map((i) => `ignore[${i}] matches nothing.`),
+  ].map((text) => `Warning: ${text}`);
 }
 
 function selectCases(all: readonly Case[], ids: readonly string[]): readonly Case[] {

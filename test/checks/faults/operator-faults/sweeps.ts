@@ -42,7 +42,9 @@ export async function checkSweep(sweep: Sweep): Promise<boolean> {
   const isReal = (it: string): boolean => [...expected, allowed].some((pattern) => pattern?.test(it));
   const counts = [...Map.groupBy(cases, ({ result }) => result)].map(([result, all]) => `${all.length} ${result}`);
   progress.print(`${title}: ${counts.join(', ')}.`);
+  for (const { id, result, cause } of cases)
+    if (result !== 'passed' || cause) progress.print(`  ${id}: ${cause ?? result}`);
   for (const it of found) progress.print(`${isReal(it) ? 'Found' : 'FALSE ALARM'}: ${it}`);
   for (const pattern of missed) progress.print(`MISSED: ${pattern.source}`);
-  return verdict !== 'untested' && missed.length === 0 && found.every(isReal);
+  return ['passed', 'failed'].includes(verdict) && missed.length === 0 && found.every(isReal);
 }

@@ -20,6 +20,8 @@ export interface LearnedStep {
   readonly hasCreated: boolean;
   /** The types whose watches have reported a change to the operator. */
   readonly watchedTypes: ReadonlySet<string>;
+  /** The time after its last change, and the writes in it, which change only times. */
+  readonly idle?: { readonly durationMs: number; readonly writes: readonly Write[] } | undefined;
 }
 
 export interface LearningRun {
@@ -84,6 +86,21 @@ export class Baseline {
 
   mostWrites(step: number): number {
     return Math.max(...this.runs.map(({ writes }) => writes.filter((write) => write.step === step).length));
+  }
+
+  /** Names an object that a run has created more often than any run without faults. */
+  findExtraCreation(writes: readonly Write[]): string | undefined {
+    const creationsIn = (all: readonly Write[]): Map<string, Write[]> =>
+      Map.groupBy(
+        all.filter(({ verb }) => verb === 'create'),
+        ({ object }) => this.names.idOf(object),
+      );
+    const usual = this.runs.map((run) => creationsIn(run.writes));
+    for (const [id, { length }] of creationsIn(writes)) {
+      const most = Math.max(...usual.map((creations) => creations.get(id)?.length ?? 0));
+      if (length > most) return `it creates ${id} ${length} times instead of ${most}`;
+    }
+    return undefined;
   }
 
   /** Whether the operator keeps updating a time even without a fault. */

@@ -10,6 +10,8 @@ const STEP_MS_MAX = 120_000;
 const BUSY_QUIET_MS = 15_000;
 /** Most operators write nothing when they start. */
 const START_QUIET_MS = 1_000;
+/** A write within this time after a change is a reaction to it. */
+const REACTION_MS = 500;
 
 /** Throws an Error that ends in the operator's last log lines if it does not complete the scenario. */
 export function learn(settings: TrialSettings): Promise<LearningRun> {
@@ -43,8 +45,10 @@ async function learnStep(trial: Trial, index: number): Promise<LearnedStep> {
     silenceMs = Math.max(silenceMs, mirror.changedMs - changedMs);
     changedMs = Math.max(changedMs, mirror.changedMs);
     const obstacle = findActivity(trial, index) ?? findUndeleted(trial) ?? (await findFailedCheck(trial, step));
-    if (!obstacle)
-      return { objects: mirror.objects, durationMs: changedMs - beganMs, silenceMs, hasCreated, watchedTypes };
+    if (!obstacle) {
+      const idle = idleSince(trial, changedMs + REACTION_MS);
+      return { objects: mirror.objects, durationMs: changedMs - beganMs, silenceMs, hasCreated, watchedTypes, idle };
+    }
     const limitMs = STEP_MS_MAX + settings.scenario.quietMs;
     if (performance.now() - beganMs > limitMs)
       throw failure(
@@ -52,6 +56,11 @@ async function learnStep(trial: Trial, index: number): Promise<LearnedStep> {
         `without any fault, step ${index} (${step.title}) has not ended after ${durationText(limitMs)}: ${obstacle}`,
       );
   }
+}
+
+function idleSince({ recorder }: Trial, startMs: number): LearnedStep['idle'] {
+  const writes = recorder.writes.filter(({ atMs, changesOnlyTimes }) => changesOnlyTimes && atMs > startMs);
+  return { durationMs: performance.now() - startMs, writes };
 }
 
 function requireRunning(trial: Trial, index: number): void {

@@ -13,8 +13,8 @@ export interface CaseRun {
   readonly hasStruck: boolean;
   /** With the step at whose end it was found. */
   readonly finding: (OperatorFinding & { readonly step: number }) | undefined;
-  /** What went wrong before the fault. */
-  readonly obstacle?: string;
+  /** What went wrong before the fault, or what the operator has repaired after it. */
+  readonly remark?: string | undefined;
   readonly story: readonly StoryLine[];
 }
 
@@ -33,10 +33,11 @@ export function runCase(settings: TrialSettings, baseline: Baseline, planned: Ca
       const finding = refusal ?? (await judge.settle(step, isFaulted));
       fault.endStep();
       if (finding && fault.hasStruck) return { hasStruck: true, finding: { ...finding, step }, story };
-      if (finding) return { hasStruck: false, finding: undefined, obstacle: learnFrom(finding, baseline), story };
+      if (finding) return { hasStruck: false, finding: undefined, remark: learnFrom(finding, baseline), story };
       if (isFaulted && !fault.hasStruck) break;
     }
-    return { hasStruck: fault.hasStruck, finding: undefined, story };
+    const remark = fault.hasStruck ? baseline.findExtraCreation(trial.recorder.writes) : undefined;
+    return { hasStruck: fault.hasStruck, finding: undefined, remark, story };
   });
 }
 

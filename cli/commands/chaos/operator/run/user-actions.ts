@@ -45,8 +45,13 @@ async function applyObject({ client, mirror }: Cluster, object: ApiObject): Prom
   const isNew = !(await exists(client, where));
   const body = { ...object, metadata: { ...metadata, resourceVersion: undefined, managedFields: undefined } };
   const query = { fieldManager: 'troupe-chaos', force: 'true', fieldValidation: 'Strict' };
-  await client.json('PATCH', where, { query, body, contentType: 'application/apply-patch+yaml' });
+  await client.json('PATCH', where, { query, body, contentType: 'application/apply-patch+yaml' }).catch(adviseSetup);
   return isNew;
+}
+
+function adviseSetup(error: unknown): never {
+  if (!(error instanceof ServerError && error.status.code === 404)) throw error;
+  throw new Error(`${error.message}. Create it in a scenario's \`setup\``, { cause: error });
 }
 
 const exists = (client: ClusterClient, where: string): Promise<boolean> =>

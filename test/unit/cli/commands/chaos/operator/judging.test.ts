@@ -3,7 +3,7 @@ import test from 'ava';
 import { listCases } from '../../../../../../cli/commands/chaos/operator/cases.js';
 import { Baseline, type LearningRun } from '../../../../../../cli/commands/chaos/operator/judge/baseline.js';
 import { findDifferences } from '../../../../../../cli/commands/chaos/operator/judge/differences.js';
-import { findFaultlessLoop } from '../../../../../../cli/commands/chaos/operator/judge/faultless-loop.js';
+import { findFaultlessLoop, requireReady } from '../../../../../../cli/commands/chaos/operator/judge/faultless-runs.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
@@ -122,7 +122,7 @@ test('only writes that all runs share are cases, and only an update can be misse
     ['kill', 'timeout', 'fail'].map((fault) => `${fault}:1:create:configmaps/default/a:${n}`);
   t.deepEqual(
     listCases(new Baseline(runs, scenario), scenario).map(({ id }) => id),
-    ['miss:2', 'down:1', ...ofWrite(1), 'down:2', 'down:3', ...ofWrite(2)],
+    ['miss:2', 'down:1', 'down:2', 'down:3', ...ofWrite(1), ...ofWrite(2)],
   );
 });
 
@@ -156,17 +156,30 @@ test('values that vary must still be equal, change and stay as they do without f
 });
 
 test('a time that is rewritten in a loop is a finding, and a heartbeat is not', (t) => {
-  function judge(gapMs: number, ignore: IgnoreRule[] = []): string[] {
-    const writes = Array.from({ length: 12 }, (_, i) => ({
-      ...aWrite(aMap('a')),
-      atMs: i * gapMs,
-      changesOnlyTimes: true,
-    }));
-    const run = { steps: [aStep([aMap('a')])], writes, refusals: [] };
+  function judge(count: number, ignore: IgnoreRule[] = []): string[] {
+    const writes = Array.from({ length: count }, () => aWrite(aMap('a')));
+    const run = { steps: [{ ...aStep([aMap('a')]), idle: { durationMs: 4_500, writes } }], writes, refusals: [] };
     const results = findFaultlessLoop(new Baseline([run, run, run], aScenario({ ignore })));
     return results.map(({ id, finding }) => `${id} ${finding!.type}`);
   }
-  t.deepEqual(judge(200), ['no-fault endless-writes']);
-  t.deepEqual(judge(1_000), []);
-  t.deepEqual(judge(200, [{ kind: 'ConfigMap', name: undefined, path: '.status' }]), []);
+  t.deepEqual(judge(4), ['no-fault endless-writes']);
+  t.deepEqual(judge(2), []);
+  t.deepEqual(judge(4, [{ kind: 'ConfigMap', name: undefined, path: '.status' }]), []);
+});
+
+test('a sample that does not become ready stops the sweep, and extra creations are named', (t) => {
+  const object = aMap('a', { status: { conditions: [{ type: 'Ready', status: 'False', message: 'no Secret' }] } });
+  const apply = { title: 'apply', action: { kind: 'apply', objects: [object] }, until: [] } as const;
+  const run = { steps: [aStep([]), aStep([object])], writes: [aWrite(object, 1)], refusals: [] };
+  const scenario = aScenario({ steps: [START, apply] });
+  const baseline = new Baseline([run, run, run], scenario);
+  t.throws(() => requireReady(baseline, scenario), {
+    message: /default.a is not Ready after step 1 .apply.: no Secret/,
+  });
+  t.notThrows(() => requireReady(baseline, aScenario({ steps: [START, { ...apply, check: 'true' }] })));
+  t.is(baseline.findExtraCreation(run.writes), undefined);
+  t.is(
+    baseline.findExtraCreation([...run.writes, ...run.writes]),
+    'it creates ConfigMap default/a 2 times instead of 1',
+  );
 });
