@@ -3,7 +3,7 @@ import { Progress } from '../../../../server/process/progress.js';
 import { CaseDecider, type CaseResult } from './case-decider.js';
 import { type Case, listCases } from './cases.js';
 import { Baseline } from './judge/baseline.js';
-import { describeWrites, findFaultlessLoop, requireReady, WITHOUT_FAULT } from './judge/faultless-runs.js';
+import { describeWrites, judgeFaultlessRuns, requireReady, WITHOUT_FAULT } from './judge/faultless-runs.js';
 import { learn } from './run/learn.js';
 import type { TrialSettings } from './run/trial.js';
 
@@ -47,7 +47,6 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
   requireReady(baseline, scenario);
   const cases = selectCases(listCases(baseline, scenario), settings.caseIds);
   const decider = new CaseDecider(settings, baseline);
-  const wantsLoop = settings.caseIds.length === 0 || settings.caseIds.includes(WITHOUT_FAULT);
   let done = 0;
   const results = await mapAtOnce(cases, jobs, async (planned): Promise<CaseResult> => {
     const notRun = { id: planned.id, result: 'not run', story: [] } as const;
@@ -61,7 +60,14 @@ export async function sweep(settings: SweepSettings): Promise<Sweep> {
     progress.print(`[${++done}/${cases.length}] ${planned.id}: ${result.result}`);
     return settings.caseIds.length > 0 || result.result === 'failed' ? result : { ...result, story: [] };
   });
-  return { baseline, results: [...(wantsLoop ? findFaultlessLoop(baseline) : []), ...results] };
+  return { baseline, results: [...selectFaultless(baseline, settings.caseIds), ...results] };
+}
+
+/** Its pass counts only if it was asked for, because it says nothing about faults. */
+function selectFaultless(baseline: Baseline, ids: readonly string[]): CaseResult[] {
+  const judged = judgeFaultlessRuns(baseline);
+  const isWanted = ids.length > 0 ? ids.includes(WITHOUT_FAULT) : judged.result !== 'passed';
+  return isWanted ? [judged] : [];
 }
 
 function listWarnings(baseline: Baseline): string[] {

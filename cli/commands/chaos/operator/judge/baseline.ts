@@ -98,7 +98,7 @@ export class Baseline {
     const usual = this.runs.map((run) => creationsIn(run.writes));
     for (const [id, { length }] of creationsIn(writes)) {
       const most = Math.max(...usual.map((creations) => creations.get(id)?.length ?? 0));
-      if (length > most) return `it creates ${id} ${length} times instead of ${most}`;
+      if (length > most && !this.masks.hidesPart(id, '')) return `it creates ${id} ${length} times instead of ${most}`;
     }
     return undefined;
   }

@@ -5,18 +5,23 @@ import type { CaseResult } from '../case-decider.js';
 import type { Write } from '../run/write-recorder.js';
 import type { Scenario } from '../scenario/scenario.js';
 import type { Baseline, LearningRun } from './baseline.js';
+import { fieldsOf } from './object-fields.js';
 import { plainFinding } from './operator-finding.js';
 
 /** The ID under which a loop is reported. */
 export const WITHOUT_FAULT = 'no-fault';
 
-/** Most times have a resolution of a second, so a loop changes them about that often. A heartbeat is slower. */
+/** Most times have a resolution of a second, so a loop changes them about that often. */
 const LOOP = { writesMin: 3, gapMsMax: 1_700 };
 
 /** Writes that change only times let a step end. */
 function findLoop({ steps }: LearningRun, { names, masks }: Baseline): Write | undefined {
+  const hasIgnoredTime = ({ object }: Write): boolean =>
+    [...fieldsOf(object)].some(
+      ([path, value]) => value.includes('<time>') && masks.hidesPart(names.idOf(object), path),
+    );
   const loops = steps.flatMap(({ idle }) => {
-    const writes = idle?.writes.filter(({ object }) => !masks.hidesPart(names.idOf(object), '.status')) ?? [];
+    const writes = idle?.writes.filter((write) => !hasIgnoredTime(write)) ?? [];
     const isLoop = ({ length }: readonly Write[]): boolean =>
       length >= Math.max(LOOP.writesMin, idle!.durationMs / LOOP.gapMsMax);
     return [...Map.groupBy(writes, ({ object }) => names.idOf(object)).values()].filter(isLoop);
@@ -24,13 +29,17 @@ function findLoop({ steps }: LearningRun, { names, masks }: Baseline): Write | u
   return loops[0]?.[0];
 }
 
-export function findFaultlessLoop(baseline: Baseline): CaseResult[] {
-  const writes = baseline.runs.map((run) => findLoop(run, baseline));
-  if (writes.includes(undefined)) return [];
-  const { object, step, text } = writes[0]!;
-  const message = `Without any fault, the operator changes only times, again and again: it ${text}`;
+export function judgeFaultlessRuns(baseline: Baseline): CaseResult {
+  const [id, story] = [WITHOUT_FAULT, baseline.runs[0]!.story ?? []];
+  const loops = baseline.runs.flatMap((run) => findLoop(run, baseline) ?? []);
+  if (loops.length === 0) return { id, result: 'passed', story };
+  const { object, step, text } = loops[0]!;
+  const message = [
+    `Without any fault, the operator changes only times, about every second or faster: it ${text}`,
+    'If that is intended, add the time to `ignore`.',
+  ].join('\n');
   const finding = { ...plainFinding('endless-writes', baseline.names.idOf(object), message), step };
-  return [{ id: WITHOUT_FAULT, result: 'failed', finding, story: baseline.runs[0]!.story ?? [] }];
+  return { id, result: loops.length === baseline.runs.length ? 'failed' : 'not confirmed', finding, story };
 }
 
 /** Throws a one-line Error if an applied object is not ready, because most of the operator's writes are then not tried. */

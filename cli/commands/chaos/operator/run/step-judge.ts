@@ -6,11 +6,9 @@ import { findBreaches } from '../judge/relations.js';
 import { CONNECT_MS_MAX, findFailedCheck, isBusy, quietMsOf } from './step-conditions.js';
 import type { Trial } from './trial.js';
 
-/**
- * How long the expected objects must stay as they are in a step without a fault: usually, if the next step has to
- * change a time, whose resolution is a second, and while a pod starts.
- */
-const QUIET_MS = { usual: 500, beforeChange: 1_100, busy: 3_000 };
+/** How long the expected objects must stay as they are in a step without a fault: usually, and while a pod starts. */
+const QUIET_MS = { usual: 500, busy: 3_000 };
+const NEXT_SECOND_MS = 1_100;
 /** Also an operator that keeps changing objects has to finish some time. */
 const RECOVERIES_MAX = 3;
 const EXITS_MAX = 3;
@@ -37,13 +35,14 @@ export class StepJudge {
       if (crash) return crash;
       const isOverdue = this.#isOverdue(step);
       if (!isOverdue && quietMsOf(trial) < this.#quietMsNeeded(step, isFaulted)) continue;
+      if (!isOverdue && this.#isTooSoonForChange(step)) continue;
       if (isOverdue && trial.operatorReadyMs === undefined)
         return plainFinding(
           'crash',
           '',
           `The operator does not connect again. Its last lines:\n${trial.operator.lastLines}`,
         );
-      const finding = this.#findLoop(step) ?? this.#findDifferentObjects(step) ?? (await this.#findFailedCheck(step));
+      const finding = await this.#findProblem(step);
       if (!finding) this.#states.set(step, this.#state);
       if (!finding || isOverdue) return finding;
     }
@@ -56,11 +55,26 @@ export class StepJudge {
     return this.#findDifferentObjects(step)?.differences ?? [];
   }
 
+  /** A flood explains other differences. A rewritten time does not, and may be a slow heartbeat. */
+  async #findProblem(step: number): Promise<OperatorFinding | undefined> {
+    return (
+      this.#findLoop(step, false) ??
+      this.#findDifferentObjects(step) ??
+      this.#findLoop(step, true) ??
+      (await this.#findFailedCheck(step))
+    );
+  }
+
+  /** Times have a resolution of a second, so the next step could otherwise write the same one. */
+  #isTooSoonForChange(step: number): boolean {
+    if (!this.baseline.relations[step + 1]?.some(({ kind }) => kind === 'changes')) return false;
+    const last = this.trial.recorder.writes.findLast(({ subresource }) => subresource !== 'status');
+    return !!last && performance.now() - last.atMs < NEXT_SECOND_MS;
+  }
+
   /** A write that comes after a pause may be the one to strike, or the one that does harm. */
   #quietMsNeeded(step: number, isFaulted: boolean): number {
-    const precedesChange = this.baseline.relations[step + 1]?.some(({ kind }) => kind === 'changes');
-    const calmMs = precedesChange ? QUIET_MS.beforeChange : QUIET_MS.usual;
-    const usualMs = isBusy(this.trial) ? QUIET_MS.busy : calmMs;
+    const usualMs = isBusy(this.trial) ? QUIET_MS.busy : QUIET_MS.usual;
     const afterFaultMs = Math.max(
       this.trial.settings.scenario.quietMs,
       usualMs + this.baseline.longest(step, 'silenceMs'),
@@ -112,12 +126,12 @@ export class StepJudge {
     return countAfter(step) - countAfter(step - 1) >= Number(expected) - Number(actual);
   }
 
-  #findLoop(step: number): OperatorFinding | undefined {
+  #findLoop(step: number, countsTimes: boolean): OperatorFinding | undefined {
     const writes = this.trial.recorder.writes.filter((write) => write.step === step);
     const [last, usual] = [writes.at(-1), this.baseline.mostWrites(step)];
     if (!last || performance.now() - last.atMs > ENDLESS.gapMs) return undefined;
     // A time has a resolution of one second, so such a loop changes its object only that often.
-    const rewritesTime = last.changesOnlyTimes && !this.baseline.hasHeartbeat;
+    const rewritesTime = countsTimes && last.changesOnlyTimes && !this.baseline.hasHeartbeat;
     if (!rewritesTime && writes.length <= ENDLESS.factor * usual + ENDLESS.extra) return undefined;
     const message = `The operator has written ${writes.length} times instead of ${usual}, and still ${last.text}`;
     return plainFinding('endless-writes', this.baseline.names.idOf(last.object), message);

@@ -37,7 +37,7 @@ async function listStoredCrds(client: ClusterClient): Promise<Set<string>> {
 }
 
 export async function readReleaseObjects(client: ClusterClient, copy: ClusterCopy): Promise<ReleaseObjects> {
-  // Kubernetes before 1.30 lacks the form of discovery that the client reads.
+  // Any failure is a doubt. For one, Kubernetes before 1.30 lacks the form of discovery that the client reads.
   const types = await ResourceTypes.of(client).catch(() => undefined);
   if (!types) return { objects: [], unlisted: ['all that discovery would name'] };
   const objects: KubeObject[] = [];
@@ -48,7 +48,8 @@ export async function readReleaseObjects(client: ClusterClient, copy: ClusterCop
     if (stored && bundleNameOf(type.group, type.kind) && !stored.has(typeNameOf(type))) continue;
     try {
       for await (const { metadata } of listObjects(client, pathOf(type, undefined), METADATA_ONLY, INSTALLED_BY_HELM)) {
-        if (objects.length === OBJECTS_MAX) return { objects, unlisted: [`those beyond ${OBJECTS_MAX} objects`] };
+        if (objects.length === OBJECTS_MAX)
+          return { objects, unlisted: [...unlisted, `those beyond ${OBJECTS_MAX} objects`] };
         objects.push({ apiVersion: apiVersionOf(type), kind: type.kind, metadata: { ...metadata, managedFields: [] } });
       }
     } catch (error) {

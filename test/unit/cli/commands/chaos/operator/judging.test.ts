@@ -3,7 +3,10 @@ import test from 'ava';
 import { listCases } from '../../../../../../cli/commands/chaos/operator/cases.js';
 import { Baseline, type LearningRun } from '../../../../../../cli/commands/chaos/operator/judge/baseline.js';
 import { findDifferences } from '../../../../../../cli/commands/chaos/operator/judge/differences.js';
-import { findFaultlessLoop, requireReady } from '../../../../../../cli/commands/chaos/operator/judge/faultless-runs.js';
+import {
+  judgeFaultlessRuns,
+  requireReady,
+} from '../../../../../../cli/commands/chaos/operator/judge/faultless-runs.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
@@ -156,15 +159,18 @@ test('values that vary must still be equal, change and stay as they do without f
 });
 
 test('a time that is rewritten in a loop is a finding, and a heartbeat is not', (t) => {
-  function judge(count: number, ignore: IgnoreRule[] = []): string[] {
-    const writes = Array.from({ length: count }, () => aWrite(aMap('a')));
-    const run = { steps: [{ ...aStep([aMap('a')]), idle: { durationMs: 4_500, writes } }], writes, refusals: [] };
-    const results = findFaultlessLoop(new Baseline([run, run, run], aScenario({ ignore })));
-    return results.map(({ id, finding }) => `${id} ${finding!.type}`);
+  const object = aMap('a', { status: { seen: '2031-05-01T00:00:00Z' } });
+  function judge(counts: number[], ignore: IgnoreRule[] = []): string {
+    const runs = counts.map((length) => {
+      const writes = Array.from({ length }, () => aWrite(object));
+      return { steps: [{ ...aStep([object]), idle: { durationMs: 4_500, writes } }], writes, refusals: [] };
+    });
+    return judgeFaultlessRuns(new Baseline(runs, aScenario({ ignore }))).result;
   }
-  t.deepEqual(judge(4), ['no-fault endless-writes']);
-  t.deepEqual(judge(2), []);
-  t.deepEqual(judge(4, [{ kind: 'ConfigMap', name: undefined, path: '.status' }]), []);
+  t.is(judge([4, 4, 4]), 'failed');
+  t.is(judge([4, 2, 4]), 'not confirmed');
+  t.is(judge([2, 2, 2]), 'passed');
+  t.is(judge([4, 4, 4], [{ kind: 'ConfigMap', name: undefined, path: '.status.seen' }]), 'passed');
 });
 
 test('a sample that does not become ready stops the sweep, and extra creations are named', (t) => {
