@@ -118,7 +118,7 @@ export class Rehearsal {
     return present([
       'applications, probes, traffic and image pulls (new pods are assumed to start)',
       'pod and node autoscalers, CronJobs, and custom settings of the scheduler and controllers',
-      "whether running pods' Secrets still exist, and labels that applications set",
+      'the deletion of Secrets, and labels that applications set',
       hooks.length > 0 && `admission webhooks and policies (${hooks.length})`,
       operators.size > 0 && `the operators of ${[...operators].join(', ')}`,
     ]);
