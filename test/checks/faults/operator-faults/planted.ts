@@ -53,7 +53,7 @@ export const sweepsOfBugs = (operator: Planted): Sweep[] =>
   Object.entries(operator.bugs).map(([bug, expected]) => ({
     ...sweepOf(operator, bug),
     expected: [expected],
-    allowed: /./,
+    allowed: [/./],
   }));
 
 export const sweepOfTwin = (operator: Planted): Sweep => ({ ...sweepOf(operator, ''), expected: [] });

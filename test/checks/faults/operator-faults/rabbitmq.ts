@@ -13,6 +13,8 @@ const SMALL_CLAIM = /PersistentVolumeClaim .*requests.storage is "10Gi" instead 
 const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/;
 /** It reads Endpoints from its cache, but no event of theirs makes it reconcile, so this condition can stay wrong. */
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
+/** When it refuses to scale down, it only logs the error of its status update, and does not try again. */
+const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
 
 function applyBroker(replicas: number, storage: string): object {
@@ -46,14 +48,14 @@ export async function sweepsOnTroupe(): Promise<Sweep[]> {
       flags: ['--scenario', resize],
       command,
       expected: [SMALL_CLAIM],
-      allowed: STALE_CONDITION,
+      allowed: [STALE_CONDITION],
     },
     {
       title: 'RabbitMQ scales',
       flags: ['--scenario', scale],
       command,
       expected: [OTHER_REPLICAS],
-      allowed: STALE_CONDITION,
+      allowed: [STALE_CONDITION, LOST_REFUSAL],
     },
   ];
 }

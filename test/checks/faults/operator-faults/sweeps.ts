@@ -18,7 +18,7 @@ export interface Sweep {
   /** Each must match a finding's type and message. */
   readonly expected: readonly RegExp[];
   /** Further findings that are real. Without it, any further finding is a false alarm. */
-  readonly allowed?: RegExp;
+  readonly allowed?: readonly RegExp[];
 }
 
 async function runSweep({ flags, command, env }: Sweep): Promise<OperatorReport> {
@@ -35,11 +35,11 @@ async function runSweep({ flags, command, env }: Sweep): Promise<OperatorReport>
 
 /** Resolves with whether the findings are right. */
 export async function checkSweep(sweep: Sweep): Promise<boolean> {
-  const { title, expected, allowed } = sweep;
+  const { title, expected, allowed = [] } = sweep;
   const { findings, cases, verdict } = await progress.step(title, () => runSweep(sweep));
   const found = findings.map(({ type, message, cases: [id] }) => `${type} in ${id}: ${message}`);
   const missed = expected.filter((pattern) => !found.some((it) => pattern.test(it)));
-  const isReal = (it: string): boolean => [...expected, allowed].some((pattern) => pattern?.test(it));
+  const isReal = (it: string): boolean => [...expected, ...allowed].some((pattern) => pattern.test(it));
   const counts = [...Map.groupBy(cases, ({ result }) => result)].map(([result, all]) => `${all.length} ${result}`);
   progress.print(`${title}: ${counts.join(', ')}.`);
   for (const { id, result, cause } of cases)

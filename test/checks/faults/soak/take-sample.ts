@@ -30,11 +30,12 @@ export async function takeSample(client: ClusterClient, processes: Processes) {
     const [rss, anonymous] = [/VmRSS:\s+(\d+)/, /RssAnon:\s+(\d+)/].map((field) =>
       megabytesOf(1_024 * Number(field.exec(status)![1])),
     );
-    const retained = megabytesOf(await measureRetained(server));
+    const [buffers, code, retained] = (await measureRetained(server)).map(megabytesOf) as [number, number, number];
     const descriptors = lowest[index]!;
     figures[`retained MB of ${name}`] = retained;
     figures[`descriptors of ${name}`] = descriptors;
-    parts.push(`${name} retains ${retained} MB, RSS ${rss} MB (${anonymous} anonymous), ${descriptors} descriptors`);
+    const kept = `${retained} MB (${buffers} of buffers, ${code} of code)`;
+    parts.push(`${name} retains ${kept}, RSS ${rss} MB (${anonymous} anonymous), ${descriptors} descriptors`);
   }
   const count = (some: typeof types) =>
     some.flatMap(({ shards }) => shards).reduce((sum, shard) => sum + shard.actors, 0);
@@ -52,12 +53,13 @@ async function countLastingDescriptors(pid: number): Promise<number> {
   return Math.min(...counts);
 }
 
-async function measureRetained(server: Processes[string]): Promise<number> {
+/** Returns the bytes of buffers, of code, and of all. */
+async function measureRetained(server: Processes[string]): Promise<number[]> {
   const from = server.output.length;
-  const find = () => /retained bytes: (\d+)\n/.exec(server.output.slice(from));
+  const find = () => /buffer bytes: (\d+), code bytes: (\d+), retained bytes: (\d+)\n/.exec(server.output.slice(from));
   process.kill(server.pid, 'SIGUSR2');
   await waitFor(find, 'the size of the heap');
-  return Number(find()![1]);
+  return find()!.slice(1).map(Number);
 }
 
 async function countSeries(client: ClusterClient): Promise<number> {
