@@ -13,6 +13,8 @@ const JOB_SET = 'sigs.k8s.io/jobset@v0.13.0';
 const PROMETHEUS_OPERATOR = 'github.com/prometheus-operator/prometheus-operator';
 /** cert-manager issues a certificate again and again until its cache has the Secret that it has written. */
 const REPEATED_ISSUANCE = /in lag:\d:secrets: .*status.revision is/s;
+/** JobSet ignores a finished set, so this stays true if the Jobs finish while its status updates conflict. */
+const STALE_STARTUP = /in lag:1:jobsets.*StartupPolicyInProgress/;
 
 const apply = (name: string, ...items: object[]) => ({
   apply: writeJson(`${name}.json`, { apiVersion: 'v1', kind: 'List', items }),
@@ -49,9 +51,8 @@ export async function jobSetSweeps(): Promise<Sweep[]> {
   });
   const program = await buildGoProgram({ module: JOB_SET, sharesLibraries: true });
   const command = [program, `--config=${settings}`, '--metrics-bind-address=0', '--health-probe-bind-address=0'];
-  return [
-    { title: 'JobSet', flags: ['--scenario', writeJson('jobset.json', { setup, steps })], command, expected: [] },
-  ];
+  const flags = ['--scenario', writeJson('jobset.json', { setup, steps })];
+  return [{ title: 'JobSet', flags, command, expected: [], allowed: [STALE_STARTUP] }];
 }
 
 export async function certManagerSweeps(): Promise<Sweep[]> {
