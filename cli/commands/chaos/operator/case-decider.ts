@@ -8,6 +8,9 @@ import type { TrialSettings } from './run/trial.js';
 
 export const RESULTS = ['passed', 'failed', 'not confirmed', 'not reached', 'aborted', 'not run'] as const;
 
+/** A race in a library can crash an operator in any run, and one run without the fault would rarely show it. */
+const CRASH_REPEATS = 3;
+
 export interface CaseResult {
   readonly id: string;
   readonly result: (typeof RESULTS)[number];
@@ -33,8 +36,15 @@ export class CaseDecider {
     if (run.finding && (await this.#comesByItself(run.finding))) run = await this.#runUntilStruck(planned);
     const { hasStruck, finding, remark: cause, story } = run;
     if (!finding) return { id, result: hasStruck ? 'passed' : 'not reached', cause, story };
-    const second = (await this.#runUntilStruck(planned)).finding;
-    return { id, result: second && recurs(finding, second) ? 'failed' : 'not confirmed', finding, story };
+    return { id, result: (await this.#recurs(planned, finding)) ? 'failed' : 'not confirmed', finding, story };
+  }
+
+  async #recurs(planned: Case, finding: NonNullable<CaseRun['finding']>): Promise<boolean> {
+    for (let left = finding.type === 'crash' ? CRASH_REPEATS : 1; left > 0; left--) {
+      const again = (await this.#runUntilStruck(planned)).finding;
+      if (!again || !recurs(finding, again)) return false;
+    }
+    return true;
   }
 
   /** The number of an operator's writes varies. */

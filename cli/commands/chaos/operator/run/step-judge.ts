@@ -96,7 +96,7 @@ export class StepJudge {
   #findCrash(): OperatorFinding | undefined {
     const { exits, operator } = this.trial;
     if (operator.recoveredPanic && !this.baseline.runs.some(({ panic }) => panic))
-      return plainFinding('crash', '', `The operator panics, and recovers:\n${operator.recoveredPanic}`);
+      return plainFinding('crash', '', `The operator logs a panic:\n${operator.recoveredPanic}`);
     const last = exits.at(-1);
     if (!last || (!last.isPanic && exits.length < EXITS_MAX)) return undefined;
     const what = last.isPanic ? 'panics' : `${last.text}, ${exits.length} times`;
