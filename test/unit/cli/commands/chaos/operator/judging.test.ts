@@ -9,6 +9,7 @@ import {
 } from '../../../../../../cli/commands/chaos/operator/judge/faultless-runs.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
+import { reportOf } from '../../../../../../cli/commands/chaos/operator/report.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
 import {
   DEFAULT_TIMES,
@@ -187,5 +188,15 @@ test('a sample that does not become ready stops the sweep, and extra creations a
   t.is(
     baseline.findExtraCreation([...run.writes, ...run.writes]),
     'it creates ConfigMap default/a 2 times instead of 1',
+  );
+});
+
+test('a sweep with a case that was not run has not passed', (t) => {
+  const baseline = new Baseline([{ steps: [aStep([])], writes: [], refusals: [] }], aScenario({}));
+  const verdictOf = (...results: ('passed' | 'not run')[]): string =>
+    reportOf({ baseline, results: results.map((result) => ({ id: 'a', result, story: [] })) }, false).verdict;
+  t.deepEqual(
+    [verdictOf('passed'), verdictOf('passed', 'not run'), verdictOf('not run')],
+    ['passed', 'incomplete', 'untested'],
   );
 });
