@@ -24,14 +24,14 @@ function listUncopiedTypes({ all }: ResourceTypes, copy: ClusterCopy): ResourceT
   return [...byName.values()];
 }
 
-/** A refusal is not reported here, because the CRDs are among the listed types. */
-async function listStoredCrds(client: ClusterClient): Promise<Set<string>> {
+/** Returns undefined if the server refuses, so that no type is taken to be unused. */
+async function listStoredCrds(client: ClusterClient): Promise<Set<string> | undefined> {
   const where = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions?${STORED_ONLY}`;
   try {
     const { items } = await client.json<{ items: KubeObject[] }>('GET', where, { accept: METADATA_ONLY });
     return new Set(items.map(({ metadata }) => metadata.name));
   } catch (error) {
-    if (error instanceof ServerError) return new Set();
+    if (error instanceof ServerError) return undefined;
     throw error;
   }
 }
