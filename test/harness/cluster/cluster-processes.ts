@@ -62,8 +62,11 @@ export class RoleProcess {
   /** Resolves once the output matches. Rejects with the output if the process exits first. */
   async prints(pattern: RegExp): Promise<RegExpExecArray> {
     const child = this.#child!;
-    const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
-    const describe = () => `troupe ${this.role} did not print ${pattern}, but: ${this.#output}\n${this.log()}`;
+    // The exit code can arrive before the last output.
+    const hasEnded = () => !running.has(child);
+    const describe = () =>
+      `troupe ${this.role} (exit: ${child.exitCode ?? child.signalCode}) did not print ${pattern}, ` +
+      `but: ${this.#output}\n${this.log()}`;
     return waitForOutput(() => pattern.exec(this.#output), { hasEnded, describe }, readyDeadlineMs);
   }
 
