@@ -3,7 +3,8 @@ import {
   type SharedMetadata,
   SharedMetadataReader,
   parseCanonical,
-  splice,
+  splicedLength,
+  spliceInto,
   spliceOffset,
   findSpliceOffset,
 } from '../../schemas/meta/canonical.js';
@@ -133,7 +134,9 @@ export class EntryFactory {
   createDetached(state: CommittedState): DetachedEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
-    const bytes = splice(state.bytes, this.#offsetIn(state.bytes), resourceVersion);
+    // The change window keeps the entry for minutes, and a slice of Node's buffer pool would retain the whole pool.
+    const bytes = Buffer.allocUnsafeSlow(splicedLength(state.bytes, resourceVersion));
+    spliceInto(bytes, 0, state.bytes, this.#offsetIn(state.bytes), resourceVersion);
     const object = objectOf(state, resourceVersion);
     const facts = this.#entryFields(state, object, undefined);
     return new DetachedEntry(facts, storeGeneration, revision, resourceVersion, bytes, object);
@@ -169,6 +172,11 @@ export class EntryFactory {
   /** Returns the values of an object's selectable fields. */
   fieldsOf(object: KubeObject): Readonly<Record<string, string>> | undefined {
     return this.#fields.intern(fieldsOf(this.definition, object));
+  }
+
+  /** Forgets the interned labels if most of them must be those of deleted objects. */
+  forgetUnusedLabels(objects: number): void {
+    this.#labels.clearIfLargerThan(2 * objects);
   }
 
   /** Releases the slab space of an entry that is no longer current. */

@@ -11,7 +11,7 @@ const newSlabShare = 0.25;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;
 /** Each type has its own arena, and may waste this much. */
-const compactedBytesMin = 256 * 1024;
+const compactedBytesMin = 64 * 1024;
 /** The most bytes moved by one compaction, which keeps the pause short. */
 const movedBytesMax = 16 * 1024 * 1024;
 

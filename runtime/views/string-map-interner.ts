@@ -20,6 +20,10 @@ export class StringMapInterner {
     return this.#last;
   }
 
+  clearIfLargerThan(sets: number): void {
+    if (this.#interned.size > sets) this.#interned.clear();
+  }
+
   #find(map: StringMap): StringMap {
     const id = idOf(map);
     const existing = this.#interned.get(id);

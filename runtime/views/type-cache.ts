@@ -69,8 +69,9 @@ export interface TypeCacheDependencies {
 }
 
 const logPageEntries = 1_000;
-/** The number of revisions between compaction checks. */
-const COMPACT_EVERY = 4_096;
+/** Bounds of the revisions between compactions. Within them it is one per object, because a compaction visits each. */
+const COMPACT_EVERY_MIN = 64;
+const COMPACT_EVERY_MAX = 4_096;
 const readTriesMax = 3;
 
 interface Waiter {
@@ -389,7 +390,7 @@ export class TypeCache implements ResourceCache {
       if (entry instanceof DetachedEntry) this.dependencies.parsed.trackCreated(entry);
       else if (kind === 'added') (entry as SlabEntry).markAnnounced();
     if (this.#waiting.size > 0) this.#wake();
-    if (Math.abs(this.revision - this.#compactedAt) >= COMPACT_EVERY) this.#compact();
+    if (this.#isCompactionDue()) this.#compact();
     return changes.map((change) => change.entry);
   }
 
@@ -465,8 +466,14 @@ export class TypeCache implements ResourceCache {
     return bytes;
   }
 
+  #isCompactionDue(): boolean {
+    const interval = Math.min(Math.max(this.size, COMPACT_EVERY_MIN), COMPACT_EVERY_MAX);
+    return Math.abs(this.revision - this.#compactedAt) >= interval;
+  }
+
   #compact(): void {
     this.#compactedAt = this.revision;
+    this.#factory.forgetUnusedLabels(this.size);
     const sparse = this.#arena.sparse();
     if (sparse.size === 0) return;
     for (const entry of this.#entries.values()) if (entry.slab && sparse.has(entry.slab)) entry.move(this.#arena);

@@ -2,6 +2,7 @@
  * Writes a process's Events in the background. Repeats update a count, and each source is rate-limited per object so
  * that a flood does not crowd out other Events.
  */
+import { hash as digest } from 'node:crypto';
 import { StatusError } from '../../schemas/errors.js';
 import { events as limits } from '../../schemas/limits.js';
 import { truncate } from '../../schemas/text/truncate.js';
@@ -15,10 +16,8 @@ import type { Draft, EventRecorder, ResourceClient } from './resource-client.js'
 
 type Recorded = Parameters<EventRecorder['record']>[0];
 
-/** An Event that is written or queued. Repeats increment its count. */
+/** An Event that is written or queued. Repeats increment its count. It lasts for an hour, so it omits the content. */
 interface TrackedEvent {
-  readonly event: Recorded;
-  readonly client: ResourceClient;
   readonly name: string;
   readonly namespace: string;
   firstMs: number;
@@ -27,6 +26,12 @@ interface TrackedEvent {
   /** The repeats that no write has included yet. */
   unsent: number;
   state: 'new' | 'counted' | 'written';
+}
+
+interface QueuedEvent {
+  readonly known: TrackedEvent;
+  readonly event: Recorded;
+  readonly client: ResourceClient;
 }
 
 /** The token bucket of one component and object: `burstPerObject` at once, then one every `refillMs`. */
@@ -38,9 +43,10 @@ interface TokenBucket {
 const FORGET_EVERY_MS = 60_000;
 
 export class BatchingEventRecorder {
+  /** By the digest of the content. */
   readonly #events = new Map<string, TrackedEvent>();
   readonly #buckets = new Map<string, TokenBucket>();
-  readonly #queue = new RoundRobinQueue<TrackedEvent>();
+  readonly #queue = new RoundRobinQueue<QueuedEvent>();
   #lastSource = '';
   #forgottenMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
@@ -74,9 +80,10 @@ export class BatchingEventRecorder {
     const { involved, component } = event;
     const source = `${component}|${involved.uid}`;
     if (!this.#isAllowed(source)) return void this.#dropped++;
-    const key = `${source}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
+    const content = `${source}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
+    const key = digest('sha256', content, 'base64');
     const known = this.#events.get(key);
-    if (known) this.#repeat(key, known);
+    if (known) this.#repeat(key, { known, event, client });
     else this.#first(key, event, client);
   }
 
@@ -103,8 +110,6 @@ export class BatchingEventRecorder {
     const nowMs = this.clock.now();
     const namespace = event.involved.namespace ?? 'default';
     const known: TrackedEvent = {
-      event,
-      client,
       name: this.#name(namespace, event.involved.name, nowMs),
       namespace,
       firstMs: nowMs,
@@ -113,18 +118,19 @@ export class BatchingEventRecorder {
       unsent: 0,
       state: 'new',
     };
-    if (!this.#push(known)) return;
+    if (!this.#push({ known, event, client })) return;
     this.#events.set(key, known);
     dropOldest(this.#events, limits.knownMax);
   }
 
-  #repeat(key: string, known: TrackedEvent): void {
+  #repeat(key: string, repeated: QueuedEvent): void {
+    const { known } = repeated;
     known.count++;
     known.unsent++;
     known.lastMs = this.clock.now();
     this.#events.delete(key); // Marks the entry as most recently used.
     this.#events.set(key, known);
-    if (known.state === 'written' && this.#push(known)) known.state = 'counted';
+    if (known.state === 'written' && this.#push(repeated)) known.state = 'counted';
   }
 
   #name(namespace: string, involved: string, nowMs: number): string {
@@ -147,13 +153,14 @@ export class BatchingEventRecorder {
   }
 
   /** Returns false if the queue is full. */
-  #push(known: TrackedEvent): boolean {
-    const hasFew = this.#queue.sizeOf(known.namespace) < limits.writtenPerTick;
+  #push(queued: QueuedEvent): boolean {
+    const { namespace } = queued.known;
+    const hasFew = this.#queue.sizeOf(namespace) < limits.writtenPerTick;
     if (this.#queue.size >= limits.queueMax + (hasFew ? limits.queueReserve : 0)) {
       this.#dropped++;
       return false;
     }
-    this.#queue.push(known.namespace, known);
+    this.#queue.push(namespace, queued);
     this.#timer ??= this.clock.after(limits.tickMs, () => void this.#tick());
     return true;
   }
@@ -170,18 +177,18 @@ export class BatchingEventRecorder {
     this.#timer = this.clock.after(pauseMs, () => void this.#tick());
   }
 
-  async #write(known: TrackedEvent): Promise<void> {
+  async #write({ known, event, client }: QueuedEvent): Promise<void> {
     const isNew = known.state === 'new';
     const sentBefore = known.count - known.unsent;
     known.state = 'written';
     known.unsent = 0;
     try {
       if (!isNew) {
-        if (await updateCount(known)) return;
+        if (await updateCount(client, known)) return;
         known.firstMs = known.lastMs;
         known.count -= sentBefore;
       }
-      await known.client.create('events', eventObject(known), { isBrief: true });
+      await client.create('events', eventObject(event, known), { isBrief: true });
     } catch {
       // Events are best effort: the namespace may be terminating.
       this.#dropped++;
@@ -206,7 +213,7 @@ const tokensOf = ({ left, atMs }: TokenBucket, nowMs: number): number =>
   Math.min(limits.burstPerObject, left + (nowMs - atMs) / limits.refillMs);
 
 /** Returns false if the Event does not exist, for example because it has expired. */
-async function updateCount({ client, namespace, name, count, lastMs }: TrackedEvent): Promise<boolean> {
+async function updateCount(client: ResourceClient, { namespace, name, count, lastMs }: TrackedEvent): Promise<boolean> {
   const patch = { count, lastTimestamp: formatTime(lastMs) };
   try {
     await client.patch('events', keyOf(namespace, name), { patchType: 'merge', patch, target: '', isBrief: true });
@@ -217,7 +224,7 @@ async function updateCount({ client, namespace, name, count, lastMs }: TrackedEv
   }
 }
 
-function eventObject({ event, name, namespace, firstMs, lastMs, count }: TrackedEvent): Draft {
+function eventObject(event: Recorded, { name, namespace, firstMs, lastMs, count }: TrackedEvent): Draft {
   const { involved, component, host } = event;
   return {
     kind: 'Event',

@@ -7,17 +7,23 @@ export class TextCache<V> {
 
   constructor(private readonly sizeMax: number) {}
 
+  get size(): number {
+    return this.#values.size;
+  }
+
   get(key: string): V | undefined {
     return this.#values.get(key);
   }
 
   /** A full cache is emptied first. */
   set(key: string, value: V): void {
-    if (this.#values.size >= this.sizeMax || this.#keysLength > KEYS_LENGTH_MAX) {
-      this.#values.clear();
-      this.#keysLength = 0;
-    }
+    if (this.#values.size >= this.sizeMax || this.#keysLength > KEYS_LENGTH_MAX) this.clear();
     this.#values.set(key, value);
     this.#keysLength += key.length;
+  }
+
+  clear(): void {
+    this.#values.clear();
+    this.#keysLength = 0;
   }
 }

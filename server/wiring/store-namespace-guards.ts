@@ -1,19 +1,26 @@
 import { type GuardOwners, NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
+import { TextCache } from '../../schemas/meta/text-cache.js';
 
 /** No admitted write is in flight for this many hours. */
 const CLOSED_SWEEPS = 24;
 /** Bounds how long one swap blocks the store. */
 const SWAP_GUARDS_MAX = 256;
+const SHARED_NAMES_MAX = 64;
 
 /** Sets a guard for a namespace's UID in a type's store, after which creates in that namespace are rejected. */
 export class StoreNamespaceGuards extends NamespaceGuards {
+  /** The embedded store keeps a namespace's guard in memory for a day, once per type, so the types share its name. */
+  readonly #names = new TextCache<string>(SHARED_NAMES_MAX);
+
   constructor(private readonly store: SnapshotStore) {
     super();
   }
 
   close(type: string, namespaceUid: string): Promise<void> {
-    return this.store.setGuards(type, new Map([[`closed/${namespaceUid}`, '1']]));
+    let name = this.#names.get(namespaceUid);
+    if (!name) this.#names.set(namespaceUid, (name = `closed/${namespaceUid}`));
+    return this.store.setGuards(type, new Map([[name, '1']]));
   }
 
   async sweep(types: readonly string[], findOwners: () => Promise<GuardOwners>): Promise<void> {

@@ -46,3 +46,46 @@ test('small short-lived objects beside long-lived ones add at most half to the m
     t.true(mostBytes > 0 && mostBytes <= 1.5 * count * 1_000, `${mostBytes} bytes for ${count} objects`);
   }
 });
+
+const anObject = (name: string, label: string) => {
+  const metadata = { uid: name, creationTimestamp: '', name, labels: { label } };
+  return Buffer.from(JSON.stringify({ kind: 'X', apiVersion: 'v1', metadata, data: 'x'.repeat(1_000) }));
+};
+
+async function aCache() {
+  const cache = await new Reader(new FeedStage(), 0).caches.of(TYPE);
+  const commit = (kind: 'put' | 'delete', name: string, label = name) => {
+    const [key, revision] = [`default/${name}`, cache.revision + 1];
+    return cache.applyCommits([{ kind, storeGeneration: 0, revision, key, bytes: anObject(name, label) }])[0]!;
+  };
+  return { cache, commit };
+}
+
+test('a small type whose lasting objects are scattered among short-lived ones is compacted', async (t) => {
+  const { cache, commit } = await aCache();
+  for (let round = 0; round < 50; round++) {
+    commit('put', `lasting-${round}`);
+    for (let i = 0; i < 15; i++) for (const kind of ['put', 'delete'] as const) commit(kind, 'brief');
+  }
+  const slabs = new Set(cache.list().map(({ bytes }) => bytes.buffer));
+  const retained = [...slabs].reduce((sum, slab) => sum + slab.byteLength, 0);
+  t.true(retained < 160 * 1024, `${retained} bytes`);
+});
+
+test('a deleted object retains only its own bytes', async (t) => {
+  const { commit } = await aCache();
+  commit('put', 'a');
+  const { bytes } = commit('delete', 'a');
+  t.is(bytes.buffer.byteLength, bytes.length);
+});
+
+test('the labels of deleted objects are forgotten, and those of a steady workload stay shared', async (t) => {
+  const { commit } = await aCache();
+  const { labels } = commit('put', 'first', 'web');
+  for (let i = 0; i < 200; i++) {
+    commit('put', 'other', 'database');
+    t.is(commit('put', `web-${i % 2}`, 'web').labels, labels);
+  }
+  for (let i = 0; i < 100; i++) for (const kind of ['put', 'delete'] as const) commit(kind, `brief-${i}`);
+  t.not(commit('put', 'last', 'web').labels, labels);
+});
