@@ -130,12 +130,16 @@ export class EntryFactory {
     }
   }
 
+  /** The change window keeps this entry for minutes, and a slice of Node's buffer pool would retain the whole pool. */
+  createDeleted(state: CommittedState): DetachedEntry {
+    return this.createDetached(state, Buffer.allocUnsafeSlow);
+  }
+
   /** Creates an entry that is not an object's current state: a deleted object, or a state from the change log. */
-  createDetached(state: CommittedState): DetachedEntry {
+  createDetached(state: CommittedState, allocate: (length: number) => Buffer = Buffer.allocUnsafe): DetachedEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
-    // The change window keeps the entry for minutes, and a slice of Node's buffer pool would retain the whole pool.
-    const bytes = Buffer.allocUnsafeSlow(splicedLength(state.bytes, resourceVersion));
+    const bytes = allocate(splicedLength(state.bytes, resourceVersion));
     spliceInto(bytes, 0, state.bytes, this.#offsetIn(state.bytes), resourceVersion);
     const object = objectOf(state, resourceVersion);
     const facts = this.#entryFields(state, object, undefined);

@@ -12,6 +12,8 @@ const newSlabShare = 0.25;
 const sparseShare = 0.75;
 /** Each type has its own arena, and may waste this much. */
 const compactedBytesMin = 64 * 1024;
+/** A compaction may copy all live bytes, so this fraction of them must be written before it is due again. */
+const turnoverShare = 0.25;
 /** The most bytes moved by one compaction, which keeps the pause short. */
 const movedBytesMax = 16 * 1024 * 1024;
 
@@ -25,9 +27,19 @@ export interface Slab {
 export class SlabArena {
   #current: Slab = newSlab(0);
   #full = new Set<Slab>();
+  #bytesUntilTurnover = compactedBytesMin;
 
   get liveBytes(): number {
     return [...this.#full].reduce((sum, slab) => sum + slab.live, this.#current.live);
+  }
+
+  /** Whether enough has been written since the last compaction to justify another. */
+  get hasTurnedOver(): boolean {
+    return this.#bytesUntilTurnover <= 0;
+  }
+
+  markCompacted(): void {
+    this.#bytesUntilTurnover = Math.max(compactedBytesMin, this.liveBytes * turnoverShare);
   }
 
   /** Reserves `length` bytes. They start at offset `used - length` of the returned slab. */
@@ -35,6 +47,7 @@ export class SlabArena {
     if (this.#current.used + length > this.#current.buffer.length) this.#next(length);
     this.#current.used += length;
     this.#current.live += length;
+    this.#bytesUntilTurnover -= length;
     return this.#current;
   }
 

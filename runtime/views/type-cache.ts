@@ -69,9 +69,8 @@ export interface TypeCacheDependencies {
 }
 
 const logPageEntries = 1_000;
-/** Bounds of the revisions between compactions. Within them it is one per object, because a compaction visits each. */
-const COMPACT_EVERY_MIN = 64;
-const COMPACT_EVERY_MAX = 4_096;
+/** The most revisions between compaction checks. */
+const COMPACT_EVERY = 4_096;
 const readTriesMax = 3;
 
 interface Waiter {
@@ -440,7 +439,7 @@ export class TypeCache implements ResourceCache {
 
   #delete(commit: Committed, before: SlabEntry | undefined): CacheEntry {
     this.#replace(commit.key!, before, undefined);
-    return this.#factory.createDetached(commit as CommittedState);
+    return this.#factory.createDeleted(commit as CommittedState);
   }
 
   #replace(key: ObjectKey, before: SlabEntry | undefined, after: SlabEntry | undefined): void {
@@ -467,16 +466,16 @@ export class TypeCache implements ResourceCache {
   }
 
   #isCompactionDue(): boolean {
-    const interval = Math.min(Math.max(this.size, COMPACT_EVERY_MIN), COMPACT_EVERY_MAX);
-    return Math.abs(this.revision - this.#compactedAt) >= interval;
+    return this.#arena.hasTurnedOver || Math.abs(this.revision - this.#compactedAt) >= COMPACT_EVERY;
   }
 
   #compact(): void {
     this.#compactedAt = this.revision;
     this.#factory.forgetUnusedLabels(this.size);
     const sparse = this.#arena.sparse();
-    if (sparse.size === 0) return;
-    for (const entry of this.#entries.values()) if (entry.slab && sparse.has(entry.slab)) entry.move(this.#arena);
+    if (sparse.size > 0)
+      for (const entry of this.#entries.values()) if (entry.slab && sparse.has(entry.slab)) entry.move(this.#arena);
+    this.#arena.markCompacted();
   }
 }
 

@@ -21,9 +21,10 @@ const apply = (name: string, ...items: object[]) => ({
 });
 
 /** It has the values that the operator's webhook would add. */
-function aJobSet(suspend: boolean): object {
+function aJobSet(suspend: boolean, runsFor: string): object {
   const pod = { restartPolicy: 'OnFailure', containers: [{ name: 'work', image: 'work:1' }] };
-  const job = { completionMode: 'Indexed', completions: 1, parallelism: 1, template: { spec: pod } };
+  const metadata = { annotations: { 'simulated.troupe.dev/exit-after': runsFor } };
+  const job = { completionMode: 'Indexed', completions: 1, parallelism: 1, template: { metadata, spec: pod } };
   const spec = {
     suspend,
     successPolicy: { operator: 'All' },
@@ -36,12 +37,9 @@ function aJobSet(suspend: boolean): object {
 
 export async function jobSetSweeps(): Promise<Sweep[]> {
   const setup = [path.join(await goModuleSource(JOB_SET), 'config/components/crd/bases')];
-  const steps = [
-    apply('jobset-running', aJobSet(false)),
-    apply('jobset-suspended', aJobSet(true)),
-    apply('jobset-running', aJobSet(false)),
-    { delete: 'jobset/train' },
-  ];
+  const running = apply('jobset-running', aJobSet(false, 'never'));
+  const suspending = [running, apply('jobset-suspended', aJobSet(true, 'never')), running, { delete: 'jobset/train' }];
+  const finishing = [apply('jobset-brief', aJobSet(false, '1s'))];
   const settings = writeJson('jobset-settings.json', {
     apiVersion: 'config.jobset.x-k8s.io/v1alpha1',
     kind: 'Configuration',
@@ -51,8 +49,14 @@ export async function jobSetSweeps(): Promise<Sweep[]> {
   });
   const program = await buildGoProgram({ module: JOB_SET, sharesLibraries: true });
   const command = [program, `--config=${settings}`, '--metrics-bind-address=0', '--health-probe-bind-address=0'];
-  const flags = ['--scenario', writeJson('jobset.json', { setup, steps })];
-  return [{ title: 'JobSet', flags, command, expected: [], allowed: [STALE_STARTUP] }];
+  const suspends = ['--scenario', writeJson('jobset-suspends.json', { setup, steps: suspending })];
+  const finishes = ['--scenario', writeJson('jobset-finishes.json', { setup, steps: finishing })];
+  const confirming = [...finishes, ...(await caseOnKubernetes('lag:1:jobsets.jobset.x-k8s.io'))];
+  return [
+    { title: 'JobSet finishes on Kubernetes', flags: confirming, command, expected: [STALE_STARTUP] },
+    { title: 'JobSet finishes', flags: finishes, command, expected: [], allowed: [STALE_STARTUP] },
+    { title: 'JobSet is suspended', flags: suspends, command, expected: [] },
+  ];
 }
 
 export async function certManagerSweeps(): Promise<Sweep[]> {
@@ -71,9 +75,10 @@ export async function certManagerSweeps(): Promise<Sweep[]> {
   const steps = [
     { ...apply('certificate-a', issuer, aCertificate('a.shop.test')), until },
     { ...apply('certificate-b', aCertificate('b.shop.test')), until },
-    { delete: 'certificate/shop' },
   ];
-  const flags = ['--scenario', writeJson('cert-manager.json', { setup, steps })];
+  const deletion = { delete: 'certificate/shop' };
+  const flags = ['--scenario', writeJson('cert-manager.json', { setup, steps: [...steps, deletion] })];
+  const issuing = writeJson('cert-manager-issues.json', { setup, steps });
   // The launcher's name selects the component.
   const program = path.join(DIRECTORY, 'controller');
   rmSync(program, { force: true });
@@ -81,7 +86,7 @@ export async function certManagerSweeps(): Promise<Sweep[]> {
   const line = 'exec "$0" --kubeconfig "$KUBECONFIG" --internal-healthz-listen-address=127.0.0.1:0';
   const command = ['sh', '-c', line, program];
   const expected = [REPEATED_ISSUANCE];
-  const confirming = [...flags, ...(await caseOnKubernetes('lag:1:secrets'))];
+  const confirming = ['--scenario', issuing, ...(await caseOnKubernetes('lag:1:secrets'))];
   return [
     { title: 'cert-manager on Kubernetes', flags: confirming, command, expected },
     { title: 'cert-manager', flags, command, expected },

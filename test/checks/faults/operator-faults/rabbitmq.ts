@@ -16,6 +16,7 @@ const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable
 /** When it refuses to scale down, it only logs the error of its status update, and does not try again. */
 const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
+const REFUSING = 'fail:3:update:rabbitmqclusters/default/shop/status:1';
 
 function applyBroker(replicas: number, storage: string): object {
   const spec = { replicas, persistence: { storage, storageClassName: 'expandable' } };
@@ -23,12 +24,15 @@ function applyBroker(replicas: number, storage: string): object {
   return { apply: writeJson(`broker-${replicas}-${storage}.json`, broker) };
 }
 
-async function prepare(provisioning: object): Promise<[resize: string, scale: string, command: string[]]> {
+async function prepare(
+  provisioning: object,
+  ending: readonly object[],
+): Promise<[resize: string, scale: string, command: string[]]> {
   const type = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' };
   const expandable = { ...type, metadata: { name: 'expandable' }, allowVolumeExpansion: true, ...provisioning };
   const setup = [path.join(await goModuleSource(MODULE), 'config/crd'), writeJson('class.json', expandable)];
   const env = { OPERATOR_NAMESPACE: 'kube-system', KUBE_CONFIG: '$KUBECONFIG' };
-  const resize = [applyBroker(1, '10Gi'), applyBroker(1, '15Gi'), { delete: 'rabbitmqcluster/shop' }];
+  const resize = [applyBroker(1, '10Gi'), applyBroker(1, '15Gi'), ...ending];
   const scale = [1, 3, 2].map((replicas) => applyBroker(replicas, '10Gi'));
   return [
     writeJson('resize.json', { setup, env, steps: resize }),
@@ -38,10 +42,8 @@ async function prepare(provisioning: object): Promise<[resize: string, scale: st
 }
 
 export async function sweepsOnTroupe(): Promise<Sweep[]> {
-  const [resize, scale, command] = await prepare({
-    provisioner: 'troupe.dev/folder',
-    volumeBindingMode: 'WaitForFirstConsumer',
-  });
+  const provisioning = { provisioner: 'troupe.dev/folder', volumeBindingMode: 'WaitForFirstConsumer' };
+  const [resize, scale, command] = await prepare(provisioning, [{ delete: 'rabbitmqcluster/shop' }]);
   return [
     {
       title: 'RabbitMQ resizes',
@@ -61,11 +63,17 @@ export async function sweepsOnTroupe(): Promise<Sweep[]> {
 }
 
 export async function sweepsOnKubernetes(): Promise<Sweep[]> {
-  const [resize, scale, command] = await prepare({ provisioner: 'example.com' });
-  const resizing = ['--scenario', resize, ...(await caseOnKubernetes(RESIZING))];
-  const scaling = ['--scenario', scale, ...(await caseOnKubernetes('miss:2'))];
+  const [resize, scale, command] = await prepare({ provisioner: 'example.com' }, []);
+  const confirming = async (scenario: string, id: string, finding: RegExp): Promise<Sweep> => ({
+    title: `RabbitMQ's ${id} on Kubernetes`,
+    flags: ['--scenario', scenario, ...(await caseOnKubernetes(id))],
+    command,
+    expected: [finding],
+  });
   return [
-    { title: 'RabbitMQ resizes on Kubernetes', flags: resizing, command, expected: [SMALL_CLAIM] },
-    { title: 'RabbitMQ scales on Kubernetes', flags: scaling, command, expected: [OTHER_REPLICAS] },
+    await confirming(resize, RESIZING, SMALL_CLAIM),
+    await confirming(scale, 'miss:2', OTHER_REPLICAS),
+    await confirming(resize, 'lag:1:endpoints', STALE_CONDITION),
+    await confirming(scale, REFUSING, LOST_REFUSAL),
   ];
 }

@@ -47,16 +47,16 @@ test('small short-lived objects beside long-lived ones add at most half to the m
   }
 });
 
-const anObject = (name: string, label: string) => {
+const anObject = (name: string, label: string, length: number) => {
   const metadata = { uid: name, creationTimestamp: '', name, labels: { label } };
-  return Buffer.from(JSON.stringify({ kind: 'X', apiVersion: 'v1', metadata, data: 'x'.repeat(1_000) }));
+  return Buffer.from(JSON.stringify({ kind: 'X', apiVersion: 'v1', metadata, data: 'x'.repeat(length) }));
 };
 
 async function aCache() {
   const cache = await new Reader(new FeedStage(), 0).caches.of(TYPE);
-  const commit = (kind: 'put' | 'delete', name: string, label = name) => {
+  const commit = (kind: 'put' | 'delete', name: string, label = name, length = 1_000) => {
     const [key, revision] = [`default/${name}`, cache.revision + 1];
-    return cache.applyCommits([{ kind, storeGeneration: 0, revision, key, bytes: anObject(name, label) }])[0]!;
+    return cache.applyCommits([{ kind, storeGeneration: 0, revision, key, bytes: anObject(name, label, length) }])[0]!;
   };
   return { cache, commit };
 }
@@ -66,13 +66,22 @@ test('a small type whose lasting objects are scattered among short-lived ones is
   for (let round = 0; round < 50; round++) {
     commit('put', `lasting-${round}`);
     for (let i = 0; i < 15; i++) for (const kind of ['put', 'delete'] as const) commit(kind, 'brief');
+    const slabs = new Set(cache.list().map(({ bytes }) => bytes.buffer));
+    const retained = [...slabs].reduce((sum, slab) => sum + slab.byteLength, 0);
+    t.true(retained < 200 * 1024, `${retained} bytes in round ${round}`);
   }
-  const slabs = new Set(cache.list().map(({ bytes }) => bytes.buffer));
-  const retained = [...slabs].reduce((sum, slab) => sum + slab.byteLength, 0);
-  t.true(retained < 160 * 1024, `${retained} bytes`);
 });
 
-test('a deleted object retains only its own bytes', async (t) => {
+test('small changes do not move large objects, although these leave their slabs sparse', async (t) => {
+  const { cache, commit } = await aCache();
+  for (let i = 0; i < 7; i++) commit('put', `large-${i}`, 'large', 500_000);
+  const slabsOfLarge = () => new Set(cache.list().flatMap(({ name, bytes }) => (name === 'small' ? [] : bytes.buffer)));
+  const before = slabsOfLarge();
+  for (let i = 0; i < 300; i++) commit('put', 'small');
+  t.true([...slabsOfLarge()].every((slab) => before.has(slab)));
+});
+
+test('the entry of a deletion does not retain a buffer pool', async (t) => {
   const { commit } = await aCache();
   commit('put', 'a');
   const { bytes } = commit('delete', 'a');

@@ -7,7 +7,10 @@ import { Progress } from '../../../../../server/process/progress.js';
 import { findKubernetes } from '../../../../harness/programs/kubernetes/programs.js';
 import { DIRECTORY } from '../write-json.js';
 
-/** Returns the flags with which a sweep runs one case on Kubernetes. */
+/**
+ * Returns the flags with which a sweep runs one case on Kubernetes. Its scenario must not delete a custom object,
+ * because the garbage collector there takes up to 30 s to learn of a new type.
+ */
 export async function caseOnKubernetes(id: string): Promise<string[]> {
   const kubernetes = await findKubernetes(undefined, new Progress());
   if (!kubernetes) throw new Error("Kubernetes' programs need Debian and micromamba");
