@@ -44,6 +44,10 @@ function verdictOf(results: readonly CaseResult[], isSelection: boolean): Operat
   return countOf('not run') > 0 ? 'incomplete' : 'passed';
 }
 
+/** A difference that has not recurred is no finding, but may be a race. */
+const causeOf = ({ result, finding, cause }: CaseResult): string | undefined =>
+  result === 'not confirmed' ? finding!.message.split('\n')[0] : cause;
+
 /** `isSelection` is set if the user has named the cases. Only then do stories have the operator's log. */
 export function reportOf({ baseline, results }: Sweep, isSelection: boolean): OperatorReport {
   const failed = results.filter(({ result }) => result === 'failed');
@@ -53,7 +57,7 @@ export function reportOf({ baseline, results }: Sweep, isSelection: boolean): Op
     const story = group[0]!.story.filter(({ isDetail }) => isSelection || !isDetail);
     return { ...finding, cases: group.map(({ id }) => id), story };
   });
-  const cases = results.map(({ id, result, cause }) => ({ id, result, cause }));
+  const cases = results.map((it) => ({ id: it.id, result: it.result, cause: causeOf(it) }));
   return { verdict: verdictOf(results, isSelection), findings, cases, masks: baseline.masks.learned };
 }
 
@@ -79,7 +83,7 @@ export function reportText(report: OperatorReport, { results }: Sweep, isSelecti
   const stories = results.filter(({ result }) => isSelection && !['failed', 'aborted', 'not run'].includes(result));
   const masks = Object.entries(report.masks).map(([object, paths]) => `${object}: ${listSome(paths, ', ')}`);
   const repaired = withResult('passed').flatMap(({ id, cause }) => (cause ? `${id}: ${cause}` : []));
-  const once = withResult('not confirmed').map(({ id, finding }) => `${id}: ${finding!.message.split('\n')[0]}`);
+  const once = withResult('not confirmed').map((it) => `${it.id}: ${causeOf(it)}`);
   return [
     ...section('Not compared, because they vary without any fault', masks),
     ...stories.map(({ id, result, story }) => `${id}: ${result}\n${formatStory(story, true)}`),

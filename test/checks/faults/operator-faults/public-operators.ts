@@ -53,7 +53,7 @@ export async function jobSetSweeps(): Promise<Sweep[]> {
   const finishes = ['--scenario', writeJson('jobset-finishes.json', { setup, steps: finishing })];
   const confirming = [...finishes, ...(await caseOnKubernetes('lag:1:jobsets.jobset.x-k8s.io'))];
   return [
-    { title: 'JobSet finishes on Kubernetes', flags: confirming, command, expected: [STALE_STARTUP] },
+    { title: 'JobSet finishes on Kubernetes', flags: confirming, command, expected: [STALE_STARTUP], isRace: true },
     { title: 'JobSet finishes', flags: finishes, command, expected: [], allowed: [STALE_STARTUP] },
     { title: 'JobSet is suspended', flags: suspends, command, expected: [] },
   ];

@@ -73,7 +73,7 @@ export async function sweepsOnKubernetes(): Promise<Sweep[]> {
   return [
     await confirming(resize, RESIZING, SMALL_CLAIM),
     await confirming(scale, 'miss:2', OTHER_REPLICAS),
-    await confirming(resize, 'lag:1:endpoints', STALE_CONDITION),
-    await confirming(scale, REFUSING, LOST_REFUSAL),
+    { ...(await confirming(resize, 'lag:1:endpoints', STALE_CONDITION)), isRace: true },
+    { ...(await confirming(scale, REFUSING, LOST_REFUSAL)), isRace: true },
   ];
 }

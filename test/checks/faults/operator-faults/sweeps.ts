@@ -8,6 +8,7 @@ import { program } from '../../../harness/cluster/run-rehearse.js';
 
 /** Cases mostly wait, so this many fit on two cores. */
 const JOBS = process.env['TROUPE_OPERATOR_JOBS'] ?? '6';
+const RACE_TRIES_MAX = 8;
 const progress = new Progress();
 
 export interface Sweep {
@@ -19,6 +20,8 @@ export interface Sweep {
   readonly expected: readonly RegExp[];
   /** Further findings that are real. Without it, any further finding is a false alarm. */
   readonly allowed?: readonly RegExp[];
+  /** The expected finding depends on a race. The sweep is repeated until it appears, and it need not recur. */
+  readonly isRace?: boolean;
 }
 
 async function runSweep({ flags, command, env }: Sweep): Promise<OperatorReport> {
@@ -34,7 +37,22 @@ async function runSweep({ flags, command, env }: Sweep): Promise<OperatorReport>
 }
 
 /** Resolves with whether the findings are right. */
-export async function checkSweep(sweep: Sweep): Promise<boolean> {
+export function checkSweep(sweep: Sweep): Promise<boolean> {
+  return sweep.isRace ? checkRace(sweep) : checkFindings(sweep);
+}
+
+async function checkRace(sweep: Sweep): Promise<boolean> {
+  for (let tries = 1; tries <= RACE_TRIES_MAX; tries++) {
+    const { findings, cases } = await progress.step(`${sweep.title}, try ${tries}`, () => runSweep(sweep));
+    const seen = cases.map(({ id, result, cause }) => `${result} in ${id}: ${findings[0]?.message ?? cause ?? ''}`);
+    for (const it of seen) progress.print(it);
+    if (sweep.expected.every((pattern) => seen.some((it) => pattern.test(it)))) return true;
+  }
+  progress.print(`MISSED: ${sweep.title}`);
+  return false;
+}
+
+async function checkFindings(sweep: Sweep): Promise<boolean> {
   const { title, expected, allowed = [] } = sweep;
   const { findings, cases, verdict } = await progress.step(title, () => runSweep(sweep));
   const found = findings.map(({ type, message, cases: [id] }) => `${type} in ${id}: ${message}`);

@@ -1,6 +1,7 @@
 /** Waits for a step to end as it does without faults, and says what is wrong if it does not. */
 import type { Baseline } from '../judge/baseline.js';
 import { type Difference, findDifferences, type State } from '../judge/differences.js';
+import { stemsFromMissedStep } from '../judge/missed-step.js';
 import { findingOf, type OperatorFinding, plainFinding } from '../judge/operator-finding.js';
 import { findBreaches } from '../judge/relations.js';
 import { CONNECT_MS_MAX, findFailedCheck, isBusy, quietMsOf } from './step-conditions.js';
@@ -109,21 +110,21 @@ export class StepJudge {
 
   #findDifferentObjects(step: number): OperatorFinding | undefined {
     const [{ baseline }, { recorder, settings }, actual] = [this, this.trial, this.#state];
-    const all = findDifferences(baseline.expectedAfter(step, recorder.writes), actual, baseline.masks);
+    const expected = baseline.expectedAfter(step, recorder.writes);
     const differences = [
-      ...all.filter((difference) => !this.#stemsFromMissedStep(difference)),
+      ...this.#findUnexplained(expected, actual),
       ...findBreaches(baseline.relations[step]!, this.#states.get(step - 1), actual, baseline.masks),
     ];
     const isAfterDeletion = settings.scenario.steps[step]!.action.kind === 'delete';
     return differences.length > 0 ? findingOf(differences, actual, isAfterDeletion) : undefined;
   }
 
-  /** An operator need not create what only the missed state asks for, such as the claim of a further replica. */
-  #stemsFromMissedStep({ object, path, expected, actual }: Difference): boolean {
-    const step = this.missedStep;
-    if (step === undefined || path !== '' || Number(actual) > Number(expected)) return false;
-    const countAfter = (index: number): number => this.baseline.expectedAfter(index).get(object)?.length ?? 0;
-    return countAfter(step) - countAfter(step - 1) >= Number(expected) - Number(actual);
+  #findUnexplained(expected: State, actual: State): Difference[] {
+    const { baseline, missedStep } = this;
+    const all = findDifferences(expected, actual, baseline.masks);
+    if (missedStep === undefined) return all;
+    const missed = { before: baseline.expectedAfter(missedStep - 1), after: baseline.expectedAfter(missedStep) };
+    return all.filter((difference) => !stemsFromMissedStep(difference, missed, expected, actual));
   }
 
   #findLoop(step: number, countsTimes: boolean): OperatorFinding | undefined {

@@ -7,6 +7,8 @@ import {
   judgeFaultlessRuns,
   requireReady,
 } from '../../../../../../cli/commands/chaos/operator/judge/faultless-runs.js';
+import { Masks } from '../../../../../../cli/commands/chaos/operator/judge/masks.js';
+import { stemsFromMissedStep } from '../../../../../../cli/commands/chaos/operator/judge/missed-step.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import { reportOf } from '../../../../../../cli/commands/chaos/operator/report.js';
@@ -199,4 +201,24 @@ test('a sweep with a case that was not run has not passed', (t) => {
     [verdictOf('passed'), verdictOf('passed', 'not run'), verdictOf('not run')],
     ['passed', 'incomplete', 'untested'],
   );
+});
+
+test('after a missed step, only a condition that came and went with it may be absent', (t) => {
+  const aState = (status: string) => {
+    const conditions = status === 'absent' ? [] : [{ type: 'Suspended', status, reason: status }];
+    return new Map([['Job default/a', [aMap('a', { status: { conditions } }, {}, 'Job')]]]);
+  };
+  function isExcused(course: string, result: string): boolean {
+    const [before, after, expected] = course.split(' ').map(aState);
+    const differences = findDifferences(expected!, aState(result), new Masks([]));
+    t.true(differences.length > 0);
+    return differences.every((it) =>
+      stemsFromMissedStep(it, { before: before!, after: after! }, expected!, aState(result)),
+    );
+  }
+  t.true(isExcused('absent True False', 'absent'));
+  t.false(isExcused('absent True False', 'True'));
+  t.false(isExcused('absent True True', 'absent'));
+  t.false(isExcused('absent absent False', 'absent'), 'a later refusal is missing');
+  t.false(isExcused('False True False', 'absent'));
 });
