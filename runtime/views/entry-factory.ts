@@ -56,6 +56,8 @@ interface Loaded {
 /** How many distinct label sets are interned per type. A workload's objects usually share one. */
 const labelSetsMax = 1_024;
 
+const allocatePooled = (length: number): Buffer => Buffer.allocUnsafe(length);
+
 export class EntryFactory {
   /**
    * The offset at which the resourceVersion is inserted. Undefined for custom types, whose objects may be stored in
@@ -132,11 +134,11 @@ export class EntryFactory {
 
   /** The change window keeps this entry for minutes, and a slice of Node's buffer pool would retain the whole pool. */
   createDeleted(state: CommittedState): DetachedEntry {
-    return this.createDetached(state, Buffer.allocUnsafeSlow);
+    return this.createDetached(state, (length) => Buffer.allocUnsafeSlow(length));
   }
 
   /** Creates an entry that is not an object's current state: a deleted object, or a state from the change log. */
-  createDetached(state: CommittedState, allocate: (length: number) => Buffer = Buffer.allocUnsafe): DetachedEntry {
+  createDetached(state: CommittedState, allocate = allocatePooled): DetachedEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
     const bytes = allocate(splicedLength(state.bytes, resourceVersion));
