@@ -28,9 +28,10 @@ function isUnderWay(object: KubeObject): boolean {
 export const isBusy = ({ mirror }: Trial): boolean => mirror.objects.some(isUnderWay);
 
 /** The time since anything has happened, or 0 while the operator starts or an event is delayed. */
-export function quietMsOf({ mirror, proxy, disturbedMs, operatorReadyMs }: Trial): number {
-  const nowMs = performance.now();
-  return Math.max(0, nowMs - Math.max(mirror.changedMs, disturbedMs, proxy.watches.dueMs, operatorReadyMs ?? nowMs));
+export function quietMsOf(trial: Trial): number {
+  const { mirror, proxy, disturbedMs, operatorReadyMs = performance.now() } = trial;
+  const lastMs = Math.max(mirror.changedMs, disturbedMs, proxy.watches.dueMs, operatorReadyMs);
+  return Math.max(0, trial.runningMsSince(lastMs));
 }
 
 export function findUndeleted({ mirror, deleted }: Trial): string | undefined {

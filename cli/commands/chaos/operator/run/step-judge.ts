@@ -87,7 +87,7 @@ export class StepJudge {
   #isOverdue(step: number): boolean {
     const { disturbedMs, operatorReadyMs, proxy, settings } = this.trial;
     const recoveryMs = Math.max(settings.scenario.recoveryMs, settings.scenario.quietMs);
-    const waitedMs = performance.now() - Math.max(disturbedMs, operatorReadyMs ?? 0, proxy.watches.dueMs);
+    const waitedMs = this.trial.runningMsSince(Math.max(disturbedMs, operatorReadyMs ?? 0, proxy.watches.dueMs));
     if (operatorReadyMs === undefined) return waitedMs > CONNECT_MS_MAX + recoveryMs;
     const extraMs = waitedMs - this.baseline.longest(step, 'durationMs');
     return extraMs > recoveryMs * RECOVERIES_MAX || (extraMs > recoveryMs && quietMsOf(this.trial) > recoveryMs / 2);

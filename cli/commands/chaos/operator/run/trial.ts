@@ -11,6 +11,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { ClusterMirror, releaseOf } from './cluster-mirror.js';
 import { operatorEnvironment } from './operator-environment.js';
 import { type Exit, OperatorProcess } from './operator-process.js';
+import { Stalls } from './stalls.js';
 import { startTrialCluster } from './trial-cluster.js';
 import { applyObjects, deleteObjects } from './user-actions.js';
 import { WriteRecorder } from './write-recorder.js';
@@ -55,6 +56,7 @@ export class Trial {
   deleted: readonly KubeObject[] = [];
   /** When the current step began, or a fault last struck or ended, by `performance.now()`. */
   disturbedMs = 0;
+  readonly #stalls = new Stalls();
   #startedMs = 0;
   #readyMs: number | undefined;
   #killed: Promise<void> | undefined;
@@ -133,7 +135,9 @@ export class Trial {
 
   /** Waits for a moment, and restarts an operator that has ended. Throws if the sweep is interrupted. */
   async wait(): Promise<void> {
+    const dueMs = performance.now() + POLL_MS;
     await sleep(POLL_MS, undefined, { signal: this.settings.signal });
+    this.#stalls.record(dueMs, performance.now());
     await this.mirror.update();
     const { exit } = this.operator;
     if (exit) this.exits.push(exit);
@@ -144,6 +148,11 @@ export class Trial {
     this.#killed = undefined;
     await this.#startOperator();
     this.story.add('operator', 'starts again');
+  }
+
+  /** How long the proxy has been able to answer since then. */
+  runningMsSince(startMs: number): number {
+    return this.#stalls.runningMs(startMs, performance.now());
   }
 
   get hasOperatorConnected(): boolean {

@@ -12,6 +12,7 @@ import { stemsFromMissedStep } from '../../../../../../cli/commands/chaos/operat
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import { reportOf } from '../../../../../../cli/commands/chaos/operator/report.js';
+import { Stalls } from '../../../../../../cli/commands/chaos/operator/run/stalls.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
 import {
   DEFAULT_TIMES,
@@ -221,4 +222,13 @@ test('after a missed step, only a condition that came and went with it may be ab
   t.false(isExcused('absent True True', 'absent'));
   t.false(isExcused('absent absent False', 'absent'), 'a later refusal is missing');
   t.false(isExcused('False True False', 'absent'));
+});
+
+test('the time in which the command was starved does not count as waiting', (t) => {
+  const stalls = new Stalls();
+  stalls.record(100, 150);
+  stalls.record(1_000, 31_000);
+  t.is(stalls.runningMs(0, 32_000), 2_000);
+  t.is(stalls.runningMs(20_000, 32_000), 1_000);
+  t.is(stalls.runningMs(31_500, 32_000), 500);
 });
