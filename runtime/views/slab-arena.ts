@@ -10,9 +10,9 @@ const firstSlabBytes = 16 * 1024;
 const newSlabShare = 0.25;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;
-/** Each type has its own arena, and may waste this much. */
+/** Each type has its own arena, and may waste this much. At least this much is released between two compactions. */
 const compactedBytesMin = 64 * 1024;
-/** A compaction may copy all live bytes, so this fraction of them must be written before it is due again. */
+/** A compaction may copy all live bytes, so this fraction of them must be released before it is due again. */
 const turnoverShare = 0.25;
 /** The most bytes moved by one compaction, which keeps the pause short. */
 const movedBytesMax = 16 * 1024 * 1024;
@@ -33,7 +33,7 @@ export class SlabArena {
     return [...this.#full].reduce((sum, slab) => sum + slab.live, this.#current.live);
   }
 
-  /** Whether enough has been written since the last compaction to justify another. */
+  /** Whether enough has been released since the last compaction to justify another. */
   get hasTurnedOver(): boolean {
     return this.#bytesUntilTurnover <= 0;
   }
@@ -47,13 +47,13 @@ export class SlabArena {
     if (this.#current.used + length > this.#current.buffer.length) this.#next(length);
     this.#current.used += length;
     this.#current.live += length;
-    this.#bytesUntilTurnover -= length;
     return this.#current;
   }
 
   /** Marks the bytes of an entry that is no longer current, or was unloaded, as dead. */
   release(slab: Slab, length: number): void {
     slab.live -= length;
+    this.#bytesUntilTurnover -= length;
     if (slab.live === 0) this.#full.delete(slab);
   }
 

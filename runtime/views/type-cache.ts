@@ -71,6 +71,8 @@ export interface TypeCacheDependencies {
 const logPageEntries = 1_000;
 /** The most revisions between compaction checks. */
 const COMPACT_EVERY = 4_096;
+/** The window pins the slabs that a compaction has emptied, so an early one pays only if the window is this small. */
+const QUIET_WINDOW_BYTES = 2 * 1024 * 1024;
 const readTriesMax = 3;
 
 interface Waiter {
@@ -466,7 +468,8 @@ export class TypeCache implements ResourceCache {
   }
 
   #isCompactionDue(): boolean {
-    return this.#arena.hasTurnedOver || Math.abs(this.revision - this.#compactedAt) >= COMPACT_EVERY;
+    if (this.#arena.hasTurnedOver && this.#window.bytes < QUIET_WINDOW_BYTES) return true;
+    return Math.abs(this.revision - this.#compactedAt) >= COMPACT_EVERY;
   }
 
   #compact(): void {

@@ -88,7 +88,7 @@ export function reportText(report: OperatorReport, { results }: Sweep, isSelecti
     ...section('Not compared, because they vary without any fault', masks),
     ...stories.map(({ id, result, story }) => `${id}: ${result}\n${formatStory(story, true)}`),
     ...report.findings.map((finding) => describeFinding(finding, isSelection)),
-    ...section('Passed, but created more objects than without a fault', repaired),
+    ...section('Passed, but created more or fewer objects than without a fault', repaired),
     ...section('Not confirmed, because a second run ended differently', once),
     ...section('Not reached, so the fault never struck', idsOf('not reached')),
     ...section('Aborted', idsOf('aborted')),

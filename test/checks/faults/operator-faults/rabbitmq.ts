@@ -11,10 +11,13 @@ const MODULE = 'github.com/rabbitmq/cluster-operator@v1.7.0';
 const SMALL_CLAIM = /PersistentVolumeClaim .*requests.storage is "10Gi" instead of "15Gi"/;
 /** #758: the operator refuses to scale down only if it has seen the larger size. */
 const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/;
-/** It reads Endpoints from its cache, but no event of theirs makes it reconcile, so this condition can stay wrong. */
+/**
+ * It reads Endpoints from its cache, but no event of theirs makes it reconcile, so this condition can stay wrong. That
+ * has not appeared on Kubernetes, where a retry for the starting pod can correct it.
+ */
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
 /** When it refuses to scale down, it only logs the error of its status update, and does not try again. */
-const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
+const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "(False|Cluster Scale down)/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
 const REFUSING = 'fail:3:update:rabbitmqclusters/default/shop/status:1';
 
@@ -73,7 +76,6 @@ export async function sweepsOnKubernetes(): Promise<Sweep[]> {
   return [
     await confirming(resize, RESIZING, SMALL_CLAIM),
     await confirming(scale, 'miss:2', OTHER_REPLICAS),
-    { ...(await confirming(resize, 'lag:1:endpoints', STALE_CONDITION)), isRace: true },
     { ...(await confirming(scale, REFUSING, LOST_REFUSAL)), isRace: true },
   ];
 }

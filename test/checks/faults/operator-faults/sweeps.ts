@@ -46,7 +46,9 @@ async function checkRace(sweep: Sweep): Promise<boolean> {
     const { findings, cases } = await progress.step(`${sweep.title}, try ${tries}`, () => runSweep(sweep));
     const seen = cases.map(({ id, result, cause }) => `${result} in ${id}: ${findings[0]?.message ?? cause ?? ''}`);
     for (const it of seen) progress.print(it);
-    if (sweep.expected.every((pattern) => seen.some((it) => pattern.test(it)))) return true;
+    const differing = seen.filter((it) => /^(failed|not confirmed) /.test(it));
+    if (sweep.expected.every((pattern) => differing.some((it) => pattern.test(it)))) return true;
+    if (findings.length > 0) break;
   }
   progress.print(`MISSED: ${sweep.title}`);
   return false;

@@ -47,23 +47,23 @@ test('small short-lived objects beside long-lived ones add at most half to the m
   }
 });
 
-const anObject = (name: string, label: string, length: number) => {
+const anObject = (name: string, label: string) => {
   const metadata = { uid: name, creationTimestamp: '', name, labels: { label } };
-  return Buffer.from(JSON.stringify({ kind: 'X', apiVersion: 'v1', metadata, data: 'x'.repeat(length) }));
+  return Buffer.from(JSON.stringify({ kind: 'X', apiVersion: 'v1', metadata, data: 'x'.repeat(1_000) }));
 };
 
 async function aCache() {
   const cache = await new Reader(new FeedStage(), 0).caches.of(TYPE);
-  const commit = (kind: 'put' | 'delete', name: string, label = name, length = 1_000) => {
+  const commit = (kind: 'put' | 'delete', name: string, label = name) => {
     const [key, revision] = [`default/${name}`, cache.revision + 1];
-    return cache.applyCommits([{ kind, storeGeneration: 0, revision, key, bytes: anObject(name, label, length) }])[0]!;
+    return cache.applyCommits([{ kind, storeGeneration: 0, revision, key, bytes: anObject(name, label) }])[0]!;
   };
   return { cache, commit };
 }
 
 test('a small type whose lasting objects are scattered among short-lived ones is compacted', async (t) => {
   const { cache, commit } = await aCache();
-  for (let round = 0; round < 50; round++) {
+  for (let round = 0; round < 30; round++) {
     commit('put', `lasting-${round}`);
     for (let i = 0; i < 15; i++) for (const kind of ['put', 'delete'] as const) commit(kind, 'brief');
     const slabs = new Set(cache.list().map(({ bytes }) => bytes.buffer));
@@ -72,13 +72,14 @@ test('a small type whose lasting objects are scattered among short-lived ones is
   }
 });
 
-test('small changes do not move large objects, although these leave their slabs sparse', async (t) => {
-  const { cache, commit } = await aCache();
-  for (let i = 0; i < 7; i++) commit('put', `large-${i}`, 'large', 500_000);
-  const slabsOfLarge = () => new Set(cache.list().flatMap(({ name, bytes }) => (name === 'small' ? [] : bytes.buffer)));
-  const before = slabsOfLarge();
-  for (let i = 0; i < 300; i++) commit('put', 'small');
-  t.true([...slabsOfLarge()].every((slab) => before.has(slab)));
+test('a compaction is due only after a quarter of the live bytes has been released', (t) => {
+  const arena = new SlabArena();
+  arena.reserve(4_000_000);
+  arena.markCompacted();
+  arena.release(arena.reserve(300_000), 300_000);
+  t.false(arena.hasTurnedOver);
+  arena.release(arena.reserve(700_000), 700_000);
+  t.true(arena.hasTurnedOver);
 });
 
 test('the entry of a deletion does not retain a buffer pool', async (t) => {

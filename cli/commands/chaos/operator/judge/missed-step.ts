@@ -4,34 +4,36 @@ import { fieldsOf } from './object-fields.js';
 
 const CONDITION = /^\.status\.conditions\[[^\]]*\]/;
 
-/** The expected objects before and after the missed step. */
+/** The expected objects before and after the missed step, and after the one that follows it. */
 export interface MissedStep {
   readonly before: State;
   readonly after: State;
+  readonly next: State;
 }
 
-/** An operator need not create what only the missed state asks for, such as the claim of a further replica. */
-function isSparedObject({ object, path, expected, actual }: Difference, { before, after }: MissedStep): boolean {
+/**
+ * An operator need not create what only the missed state asks for, such as the claim of a further replica. Whether the
+ * later states ask for it too is not known, so the report names it.
+ */
+export function isSparedObject({ object, path, expected, actual }: Difference, { before, after }: MissedStep): boolean {
   if (path !== '' || Number(actual) > Number(expected)) return false;
   const countIn = (state: State): number => state.get(object)?.length ?? 0;
   return countIn(after) - countIn(before) >= Number(expected) - Number(actual);
 }
 
 /** A condition that only the missed state has made true, such as `Suspended`, may be absent instead of false. */
-function isSparedCondition({ object, path }: Difference, missed: MissedStep, expected: State, actual: State): boolean {
+export function isSparedCondition(
+  { object, path }: Difference,
+  missed: MissedStep,
+  expected: State,
+  actual: State,
+): boolean {
   const condition = CONDITION.exec(path)?.[0];
   if (!condition) return false;
   const isAlways = (state: State, status: string | undefined): boolean =>
     state.get(object)?.every((it) => fieldsOf(it).get(`${condition}.status`) === status) ?? false;
   const isOfMissedStep = isAlways(missed.before, undefined) && isAlways(missed.after, 'True');
-  return isOfMissedStep && isAlways(expected, 'False') && isAlways(actual, undefined);
-}
-
-export function stemsFromMissedStep(
-  difference: Difference,
-  missed: MissedStep,
-  expected: State,
-  actual: State,
-): boolean {
-  return isSparedObject(difference, missed) || isSparedCondition(difference, missed, expected, actual);
+  const valuesIn = (state: State): string => `${state.get(object)?.map((it) => fieldsOf(it).get(path))}`;
+  const isUnchangedSince = isAlways(missed.next, 'False') && valuesIn(missed.next) === valuesIn(expected);
+  return isOfMissedStep && isUnchangedSince && isAlways(actual, undefined);
 }

@@ -50,7 +50,7 @@ async function learnStep(trial: Trial, index: number): Promise<LearnedStep> {
       return { objects: mirror.objects, durationMs: changedMs - beganMs, silenceMs, hasCreated, watchedTypes, idle };
     }
     const limitMs = STEP_MS_MAX + settings.scenario.quietMs;
-    if (performance.now() - beganMs > limitMs)
+    if (trial.runningMsSince(beganMs) > limitMs)
       throw failure(
         trial,
         `without any fault, step ${index} (${step.title}) has not ended after ${durationText(limitMs)}: ${obstacle}`,
@@ -58,15 +58,15 @@ async function learnStep(trial: Trial, index: number): Promise<LearnedStep> {
   }
 }
 
-function idleSince({ recorder }: Trial, startMs: number): LearnedStep['idle'] {
-  const writes = recorder.writes.filter(({ atMs, changesOnlyTimes }) => changesOnlyTimes && atMs > startMs);
-  return { durationMs: performance.now() - startMs, writes };
+function idleSince(trial: Trial, startMs: number): LearnedStep['idle'] {
+  const writes = trial.recorder.writes.filter(({ atMs, changesOnlyTimes }) => changesOnlyTimes && atMs > startMs);
+  return { durationMs: trial.runningMsSince(startMs), writes };
 }
 
 function requireRunning(trial: Trial, index: number): void {
   const [exit] = trial.exits;
   if (exit) throw failure(trial, `without any fault, the operator ${exit.text} in step ${index}`, exit.log);
-  if (!trial.hasOperatorConnected && performance.now() - trial.disturbedMs > CONNECT_MS_MAX)
+  if (!trial.hasOperatorConnected && trial.runningMsSince(trial.disturbedMs) > CONNECT_MS_MAX)
     throw failure(trial, 'the operator has not connected within a minute. It must use the file that KUBECONFIG names');
 }
 

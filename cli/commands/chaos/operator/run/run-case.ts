@@ -13,7 +13,7 @@ export interface CaseRun {
   readonly hasStruck: boolean;
   /** With the step at whose end it was found. */
   readonly finding: (OperatorFinding & { readonly step: number }) | undefined;
-  /** What went wrong before the fault, or what the operator has repaired after it. */
+  /** What went wrong before the fault, or which further or fewer objects the operator has created after it. */
   readonly remark?: string | undefined;
   readonly story: readonly StoryLine[];
 }
@@ -25,6 +25,7 @@ export function runCase(settings: TrialSettings, baseline: Baseline, planned: Ca
       new StepJudge(trial, baseline),
       trial.story.lines,
     ];
+    let spared: string | undefined;
     for (let step = 0; step < settings.scenario.steps.length; step++) {
       const isFaulted = step === planned.step;
       if (isFaulted) step = await fault.beginStep();
@@ -32,11 +33,12 @@ export function runCase(settings: TrialSettings, baseline: Baseline, planned: Ca
       const refusal = isFaulted ? undefined : await beginStep(trial, step);
       const finding = refusal ?? (await judge.settle(step, isFaulted));
       fault.endStep();
+      spared ??= judge.sparedObject && `it does not create ${judge.sparedObject}, which the missed step brings`;
       if (finding && fault.hasStruck) return { hasStruck: true, finding: { ...finding, step }, story };
       if (finding) return { hasStruck: false, finding: undefined, remark: learnFrom(finding, baseline), story };
       if (isFaulted && !fault.hasStruck) break;
     }
-    const remark = fault.hasStruck ? baseline.findExtraCreation(trial.recorder.writes) : undefined;
+    const remark = fault.hasStruck ? (spared ?? baseline.findExtraCreation(trial.recorder.writes)) : undefined;
     return { hasStruck: fault.hasStruck, finding: undefined, remark, story };
   });
 }

@@ -27,7 +27,7 @@ function isUnderWay(object: KubeObject): boolean {
 /** Whether a pod is starting or stopping, or a controller has not seen a change. Some operators stay so. */
 export const isBusy = ({ mirror }: Trial): boolean => mirror.objects.some(isUnderWay);
 
-/** The time since anything has happened, or 0 while the operator starts or an event is delayed. */
+/** The time without stalls since anything has happened, or 0 while the operator starts or an event is delayed. */
 export function quietMsOf(trial: Trial): number {
   const { mirror, proxy, disturbedMs, operatorReadyMs = performance.now() } = trial;
   const lastMs = Math.max(mirror.changedMs, disturbedMs, proxy.watches.dueMs, operatorReadyMs);

@@ -1,7 +1,7 @@
 /** Waits for a step to end as it does without faults, and says what is wrong if it does not. */
 import type { Baseline } from '../judge/baseline.js';
 import { type Difference, findDifferences, type State } from '../judge/differences.js';
-import { stemsFromMissedStep } from '../judge/missed-step.js';
+import { isSparedCondition, isSparedObject } from '../judge/missed-step.js';
 import { findingOf, type OperatorFinding, plainFinding } from '../judge/operator-finding.js';
 import { findBreaches } from '../judge/relations.js';
 import { CONNECT_MS_MAX, findFailedCheck, isBusy, quietMsOf } from './step-conditions.js';
@@ -19,6 +19,8 @@ const ENDLESS = { factor: 10, extra: 50, gapMs: 2_000 };
 export class StepJudge {
   /** The step that the operator has not seen, if any. */
   missedStep: number | undefined;
+  /** An object that the missed step brings, and whose absence has been excused. */
+  sparedObject: string | undefined;
   /** The objects after each step that has ended as expected. */
   readonly #states = new Map<number, State>();
 
@@ -123,14 +125,16 @@ export class StepJudge {
     const { baseline, missedStep } = this;
     const all = findDifferences(expected, actual, baseline.masks);
     if (missedStep === undefined) return all;
-    const missed = { before: baseline.expectedAfter(missedStep - 1), after: baseline.expectedAfter(missedStep) };
-    return all.filter((difference) => !stemsFromMissedStep(difference, missed, expected, actual));
+    const [before, after, next] = [-1, 0, 1].map((offset) => baseline.expectedAfter(missedStep + offset));
+    const missed = { before: before!, after: after!, next: next! };
+    this.sparedObject = all.find((difference) => isSparedObject(difference, missed))?.object;
+    return all.filter((it) => !isSparedObject(it, missed) && !isSparedCondition(it, missed, expected, actual));
   }
 
   #findLoop(step: number, countsTimes: boolean): OperatorFinding | undefined {
     const writes = this.trial.recorder.writes.filter((write) => write.step === step);
     const [last, usual] = [writes.at(-1), this.baseline.mostWrites(step)];
-    if (!last || performance.now() - last.atMs > ENDLESS.gapMs) return undefined;
+    if (!last || this.trial.runningMsSince(last.atMs) > ENDLESS.gapMs) return undefined;
     // A time has a resolution of one second, so such a loop changes its object only that often.
     const rewritesTime = countsTimes && last.changesOnlyTimes && !this.baseline.hasHeartbeat;
     if (!rewritesTime && writes.length <= ENDLESS.factor * usual + ENDLESS.extra) return undefined;

@@ -11,7 +11,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { ClusterMirror, releaseOf } from './cluster-mirror.js';
 import { operatorEnvironment } from './operator-environment.js';
 import { type Exit, OperatorProcess } from './operator-process.js';
-import { Stalls } from './stalls.js';
+import { Stalls, TICK_MS } from './stalls.js';
 import { startTrialCluster } from './trial-cluster.js';
 import { applyObjects, deleteObjects } from './user-actions.js';
 import { WriteRecorder } from './write-recorder.js';
@@ -96,7 +96,9 @@ export class Trial {
       const proxy = await ApiProxy.start(cluster.kubeconfigPath, path.join(watchdog.directory, '.kube', 'config'));
       endings.push(() => proxy.close());
       const trial = new Trial(settings, client, proxy, cluster.kubeconfigPath, watchdog);
+      const ticker = setInterval(() => trial.#stalls.tick(performance.now()), TICK_MS);
       endings.push(
+        () => clearInterval(ticker),
         () => trial.mirror.stop(),
         () => trial.operator.kill(),
       );
@@ -135,9 +137,7 @@ export class Trial {
 
   /** Waits for a moment, and restarts an operator that has ended. Throws if the sweep is interrupted. */
   async wait(): Promise<void> {
-    const dueMs = performance.now() + POLL_MS;
     await sleep(POLL_MS, undefined, { signal: this.settings.signal });
-    this.#stalls.record(dueMs, performance.now());
     await this.mirror.update();
     const { exit } = this.operator;
     if (exit) this.exits.push(exit);

@@ -1,6 +1,6 @@
 /** Does what a kubelet would do to the pods' status. Pods become ready, and those of a Job then succeed. */
 import { type ClusterClient, ServerError } from '../../../../../client/cluster-client.js';
-import type { Pod } from '../../../../../schemas/meta/object.js';
+import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
 
 /** The default of Troupe's simulated nodes. Their annotations have no effect here. */
 const JOB_MS = 1_000;
@@ -17,10 +17,10 @@ export class PodAdvancer {
   constructor(private readonly client: ClusterClient) {}
 
   async advance(): Promise<void> {
+    await this.#cancelCommands();
     for (const pod of (await this.client.get<{ items: Pod[] }>('/api/v1/pods')).items) {
       const status = this.#nextStatus(pod);
       if (!status) continue;
-      await this.#cancelCommand(pod);
       await this.#patch(`/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/status`, { status });
     }
   }
@@ -36,11 +36,12 @@ export class PodAdvancer {
     return isDone ? { phase: 'Succeeded', conditions: readiness('False') } : undefined;
   }
 
-  async #cancelCommand({ metadata }: Pod): Promise<void> {
-    const owner = metadata.ownerReferences?.find(({ kind }) => kind === 'StatefulSet');
-    if (!owner) return;
-    const where = `/apis/apps/v1/namespaces/${metadata.namespace}/statefulsets/${owner.name}`;
-    await this.#patch(where, { metadata: { annotations: { [RABBITMQ_COMMAND]: null } } });
+  async #cancelCommands(): Promise<void> {
+    for (const { metadata } of (await this.client.get<{ items: KubeObject[] }>('/apis/apps/v1/statefulsets')).items) {
+      if (!metadata.annotations?.[RABBITMQ_COMMAND]) continue;
+      const where = `/apis/apps/v1/namespaces/${metadata.namespace}/statefulsets/${metadata.name}`;
+      await this.#patch(where, { metadata: { annotations: { [RABBITMQ_COMMAND]: null } } });
+    }
   }
 
   async #patch(where: string, body: object): Promise<void> {

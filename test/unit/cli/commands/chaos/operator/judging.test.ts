@@ -8,11 +8,12 @@ import {
   requireReady,
 } from '../../../../../../cli/commands/chaos/operator/judge/faultless-runs.js';
 import { Masks } from '../../../../../../cli/commands/chaos/operator/judge/masks.js';
-import { stemsFromMissedStep } from '../../../../../../cli/commands/chaos/operator/judge/missed-step.js';
+import { isSparedCondition, isSparedObject } from '../../../../../../cli/commands/chaos/operator/judge/missed-step.js';
 import { findingOf } from '../../../../../../cli/commands/chaos/operator/judge/operator-finding.js';
 import { findBreaches } from '../../../../../../cli/commands/chaos/operator/judge/relations.js';
 import { reportOf } from '../../../../../../cli/commands/chaos/operator/report.js';
 import { Stalls } from '../../../../../../cli/commands/chaos/operator/run/stalls.js';
+import { quietMsOf } from '../../../../../../cli/commands/chaos/operator/run/step-conditions.js';
 import type { Write } from '../../../../../../cli/commands/chaos/operator/run/write-recorder.js';
 import {
   DEFAULT_TIMES,
@@ -205,30 +206,40 @@ test('a sweep with a case that was not run has not passed', (t) => {
 });
 
 test('after a missed step, only a condition that came and went with it may be absent', (t) => {
-  const aState = (status: string) => {
-    const conditions = status === 'absent' ? [] : [{ type: 'Suspended', status, reason: status }];
+  const aState = (text: string) => {
+    const conditions = text === 'absent' ? [] : [{ type: 'Suspended', status: text.split('/')[0], reason: text }];
     return new Map([['Job default/a', [aMap('a', { status: { conditions } }, {}, 'Job')]]]);
   };
   function isExcused(course: string, result: string): boolean {
-    const [before, after, expected] = course.split(' ').map(aState);
+    const [before, after, next, expected = next] = course.split(' ').map(aState);
+    const missed = { before: before!, after: after!, next: next! };
     const differences = findDifferences(expected!, aState(result), new Masks([]));
     t.true(differences.length > 0);
-    return differences.every((it) =>
-      stemsFromMissedStep(it, { before: before!, after: after! }, expected!, aState(result)),
-    );
+    return differences.every((it) => isSparedCondition(it, missed, expected!, aState(result)));
   }
   t.true(isExcused('absent True False', 'absent'));
   t.false(isExcused('absent True False', 'True'));
   t.false(isExcused('absent True True', 'absent'));
-  t.false(isExcused('absent absent False', 'absent'), 'a later refusal is missing');
+  t.false(isExcused('absent absent False', 'absent'), 'a refusal is missing');
+  t.false(isExcused('absent True False/Resumed False/Refused', 'absent'), 'a later refusal is missing');
   t.false(isExcused('False True False', 'absent'));
 });
 
-test('the time in which the command was starved does not count as waiting', (t) => {
+test('after a missed step, only as many objects may be absent as it has brought', (t) => {
+  const aState = (count: number) => new Map([['ConfigMap default/a', Array.from({ length: count }, () => aMap('a'))]]);
+  const missed = { before: aState(1), after: aState(2), next: aState(2) };
+  const isExcused = (count: number) =>
+    isSparedObject(findDifferences(aState(2), aState(count), new Masks([]))[0]!, missed);
+  t.deepEqual([0, 1, 3].map(isExcused), [false, true, false]);
+});
+
+test('the time in which the command was starved is no silence', (t) => {
   const stalls = new Stalls();
-  stalls.record(100, 150);
-  stalls.record(1_000, 31_000);
-  t.is(stalls.runningMs(0, 32_000), 2_000);
-  t.is(stalls.runningMs(20_000, 32_000), 1_000);
-  t.is(stalls.runningMs(31_500, 32_000), 500);
+  for (const nowMs of [0, 150, 30_250, 30_400]) stalls.tick(nowMs);
+  const quietSince = (disturbedMs: number) => {
+    const runningMsSince = (startMs: number) => stalls.runningMs(startMs, 30_500);
+    const idle = { mirror: { changedMs: 0 }, proxy: { watches: { dueMs: 0 } }, operatorReadyMs: 0 };
+    return quietMsOf({ ...idle, disturbedMs, runningMsSince } as never);
+  };
+  t.deepEqual([0, 20_000, 30_400].map(quietSince), [500, 250, 100]);
 });
