@@ -83,6 +83,12 @@ test.serial('a correct operator passes every kind of fault, and its random value
   t.regex(stderr, /ignore\[0\] matches nothing/);
 });
 
+test.serial("an operator's slow start does not use up its recovery time", async (t) => {
+  const run = start(t, `recovery: 3s\n${STEPS}`, ['--case', 'down:1', '--', ...OPERATOR, 'slow-restart']);
+  const { code, stdout, stderr } = await run.result;
+  t.is(code, 0, stdout + stderr);
+});
+
 test.serial('cases that the budget leaves out do not pass', async (t) => {
   const { code, stdout } = await start(t, STEPS, ['--budget', '1ms', '--', ...OPERATOR]).result;
   t.is(code, 2);

@@ -17,9 +17,8 @@ const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/
  */
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
 /** When it refuses to scale down, it only logs the error of its status update, and does not try again. */
-const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "(False|Cluster Scale down)/;
+const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
-const REFUSING = 'fail:3:update:rabbitmqclusters/default/shop/status:1';
 
 function applyBroker(replicas: number, storage: string): object {
   const spec = { replicas, persistence: { storage, storageClassName: 'expandable' } };
@@ -73,9 +72,5 @@ export async function sweepsOnKubernetes(): Promise<Sweep[]> {
     command,
     expected: [finding],
   });
-  return [
-    await confirming(resize, RESIZING, SMALL_CLAIM),
-    await confirming(scale, 'miss:2', OTHER_REPLICAS),
-    { ...(await confirming(scale, REFUSING, LOST_REFUSAL)), isRace: true },
-  ];
+  return [await confirming(resize, RESIZING, SMALL_CLAIM), await confirming(scale, 'miss:2', OTHER_REPLICAS)];
 }

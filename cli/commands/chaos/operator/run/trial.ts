@@ -19,7 +19,7 @@ import { WriteRecorder } from './write-recorder.js';
 const POLL_MS = 100;
 /** The operator has started once it has opened no further watch for this long. */
 const WATCHES_OPENED_MS = 500;
-/** One that opens none may poll. */
+/** One that opens none for this long after its first request may poll. */
 const WITHOUT_WATCH_MS = 10_000;
 /** In development mode, controller-runtime logs its own stack with every error. */
 const LIBRARY_FRAME = /^\s*\S*(sigs\.k8s\.io\/controller-runtime|k8s\.io\/apimachinery)\S*( \+0x\w+)?$/;
@@ -58,6 +58,7 @@ export class Trial {
   disturbedMs = 0;
   readonly #stalls = new Stalls();
   #startedMs = 0;
+  #connectedMs: number | undefined;
   #readyMs: number | undefined;
   #killed: Promise<void> | undefined;
 
@@ -162,13 +163,15 @@ export class Trial {
   /** When the operator had started, or undefined if it has not yet. */
   get operatorReadyMs(): number | undefined {
     if (this.#killed || this.operator.exit || !this.hasOperatorConnected) return undefined;
-    const openedMs = this.proxy.watches.openedMs ?? 0;
-    const readyMs = openedMs > this.#startedMs ? openedMs + WATCHES_OPENED_MS : this.#startedMs + WITHOUT_WATCH_MS;
-    this.#readyMs ??= readyMs <= performance.now() ? readyMs : undefined;
+    const [nowMs, openedMs] = [performance.now(), this.proxy.watches.openedMs ?? 0];
+    this.#connectedMs ??= nowMs;
+    if (openedMs <= this.#startedMs) return ifPast(this.#connectedMs + WITHOUT_WATCH_MS, nowMs);
+    this.#readyMs ??= ifPast(openedMs + WATCHES_OPENED_MS, nowMs);
     return this.#readyMs;
   }
 
   async #startOperator(): Promise<void> {
+    this.#connectedMs = undefined;
     this.#readyMs = undefined;
     this.#startedMs = performance.now();
     await this.operator.start();
@@ -184,6 +187,8 @@ export class Trial {
         });
   }
 }
+
+const ifPast = (timeMs: number, nowMs: number): number | undefined => (timeMs <= nowMs ? timeMs : undefined);
 
 /** A scenario overwrites and deletes objects, and a `--cluster-program` may print the wrong kubeconfig. */
 function requireUnused(objects: readonly KubeObject[]): void {
