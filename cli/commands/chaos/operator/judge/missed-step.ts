@@ -33,7 +33,7 @@ export function isSparedCondition(
   const isAlways = (state: State, status: string | undefined): boolean =>
     state.get(object)?.every((it) => fieldsOf(it).get(`${condition}.status`) === status) ?? false;
   const isOfMissedStep = isAlways(missed.before, undefined) && isAlways(missed.after, 'True');
-  const valuesIn = (state: State): string => `${state.get(object)?.map((it) => fieldsOf(it).get(path))}`;
+  const valuesIn = (state: State): string => JSON.stringify(state.get(object)?.map((it) => fieldsOf(it).get(path)));
   const isUnchangedSince = isAlways(missed.next, 'False') && valuesIn(missed.next) === valuesIn(expected);
   return isOfMissedStep && isUnchangedSince && isAlways(actual, undefined);
 }
