@@ -16,7 +16,7 @@ export interface CaseResult {
   readonly result: (typeof RESULTS)[number];
   /** Also if it was not confirmed. */
   readonly finding?: CaseRun['finding'];
-  /** Why it was aborted or not reached, if that is known. If it has passed, which further or fewer objects it has seen. */
+  /** Why it was aborted or not reached, if that is known. If it has passed, an excess or absent object. */
   readonly cause?: string | undefined;
   readonly story: readonly StoryLine[];
 }

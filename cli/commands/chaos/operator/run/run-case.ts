@@ -13,7 +13,7 @@ export interface CaseRun {
   readonly hasStruck: boolean;
   /** With the step at whose end it was found. */
   readonly finding: (OperatorFinding & { readonly step: number }) | undefined;
-  /** What went wrong before the fault, or which further or fewer objects the operator has created after it. */
+  /** What went wrong before the fault, or an object that the operator has created in excess or not at all. */
   readonly remark?: string | undefined;
   readonly story: readonly StoryLine[];
 }
