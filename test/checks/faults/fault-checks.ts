@@ -174,7 +174,7 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'operator-faults',
     about:
-      "`troupe chaos operator` finds planted bugs (`go-bugs`, `kopf-bugs`) and nothing in their correct twins (`go-twin`, `kopf-twin`). It finds two published bugs of RabbitMQ's operator (`rabbitmq`), also on Kubernetes (`rabbitmq-kubernetes`), and raises no false alarm for `jobset`, `cert-manager` and `prometheus`. Kopf needs Python 3",
+      "`troupe chaos operator` finds planted bugs (`go-bugs`, `kopf-bugs`) and nothing in their correct twins (`go-twin`, `kopf-twin`). It finds two published bugs of RabbitMQ's operator (`rabbitmq`), also on Kubernetes (`rabbitmq-kubernetes`), and only real ones in `jobset`, `cert-manager` and `prometheus`. Kopf needs Python 3",
     run: ['test/checks/faults/operator-faults/main.ts'],
     needs: ['root', 'Debian', 'Go', 'micromamba'],
     covers: ['cli/commands/chaos/operator', 'cli/commands/test-cluster/proxy'],
