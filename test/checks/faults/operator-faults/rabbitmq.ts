@@ -16,7 +16,10 @@ const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/
  * has not appeared on Kubernetes, where a retry for the starting pod can correct it.
  */
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
-/** When it refuses to scale down, it only logs the error of its status update, and does not try again. */
+/**
+ * When it refuses to scale down, it only logs the error of its status update, and does not try again. Another
+ * reconciliation often hides that, also on Kubernetes.
+ */
 const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
 
