@@ -64,6 +64,7 @@ export const chaosMutations = [
   operator('judge/relations')('two random values may differ', '...learnEqualities(fields, states, masks), ', ''),
   operator('judge/relations')('a step need not change a time', " || value.includes('<time>')", ''),
   operator('judge/missed-step')('a miss excuses any absent condition', 'return isOfMissedStep &&', 'return'),
+  operator('judge/missed-step')('a miss excuses any absent object', 'LEFT_BEHIND_KINDS.includes(kind)', 'kind'),
   operator('run/stalls')('a stall counts as silence', 'left - overlap', 'left'),
   operator('cases')('a creation can be missed', '!runs[0].steps[step].hasCreated', 'true'),
   operator('cases')('a write of one run is a case', 'Math.min(OCCURRENCES_MAX, ', 'Math.max('),

@@ -3,6 +3,8 @@ import type { Difference, State } from './differences.js';
 import { fieldsOf } from './object-fields.js';
 
 const CONDITION = /^\.status\.conditions\[[^\]]*\]/;
+/** These stay when nothing asks for them any more, as data or as history. */
+const LEFT_BEHIND_KINDS = ['PersistentVolumeClaim', 'ControllerRevision', 'ReplicaSet'];
 
 /** The expected objects before and after the missed step, and after the one that follows it. */
 export interface MissedStep {
@@ -12,11 +14,12 @@ export interface MissedStep {
 }
 
 /**
- * An operator need not create what only the missed state asks for, such as the claim of a further replica. Whether the
- * later states ask for it too is not known, so the report names it.
+ * What only the missed state leaves behind need not exist, such as the claim of a further replica. Whether the later
+ * states ask for it too is not known, so the report names it. Any other object that stays is taken to be needed.
  */
 export function isSparedObject({ object, path, expected, actual }: Difference, { before, after }: MissedStep): boolean {
   if (path !== '' || Number(actual) > Number(expected)) return false;
+  if (!after.get(object)?.some(({ kind }) => LEFT_BEHIND_KINDS.includes(kind))) return false;
   const countIn = (state: State): number => state.get(object)?.length ?? 0;
   return countIn(after) - countIn(before) >= Number(expected) - Number(actual);
 }

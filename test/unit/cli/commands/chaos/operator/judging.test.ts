@@ -225,12 +225,18 @@ test('after a missed step, only a condition that came and went with it may be ab
   t.false(isExcused('False True False', 'absent'));
 });
 
-test('after a missed step, only as many objects may be absent as it has brought', (t) => {
-  const aState = (count: number) => new Map([['ConfigMap default/a', Array.from({ length: count }, () => aMap('a'))]]);
-  const missed = { before: aState(1), after: aState(2), next: aState(2) };
-  const isExcused = (count: number) =>
-    isSparedObject(findDifferences(aState(2), aState(count), new Masks([]))[0]!, missed);
-  t.deepEqual([0, 1, 3].map(isExcused), [false, true, false]);
+test('after a missed step, only as many claims may be absent as it has brought, and nothing that is in use', (t) => {
+  const isExcused = (kind: string, left: number) => {
+    const aState = (length: number) =>
+      new Map([[`${kind} default/a`, Array.from({ length }, () => aMap('a', {}, {}, kind))]]);
+    const missed = { before: aState(1), after: aState(2), next: aState(2) };
+    return isSparedObject(findDifferences(aState(2), aState(left), new Masks([]))[0]!, missed);
+  };
+  t.deepEqual(
+    [0, 1, 3].map((left) => isExcused('PersistentVolumeClaim', left)),
+    [false, true, false],
+  );
+  for (const kind of ['ConfigMap', 'Job', 'Service']) t.false(isExcused(kind, 1), kind);
 });
 
 test('the time in which the command was starved is no silence', (t) => {
