@@ -38,6 +38,11 @@ export class FreshViews extends Views {
     });
   }
 
+  /** Such a view is always fresh. `assertReadable` does not cover it. */
+  override borrowNamespace<P, T>(spec: ViewSpec<P>, namespace: string, use: (view: View<P>) => T): Promise<T> {
+    return this.views.borrowNamespace(spec, namespace, use);
+  }
+
   /** Also forgets the types that have no cache any more, such as those of deleted CRDs. An open view keeps its cache. */
   #addType(added: string): void {
     if (this.types.has(added)) return;

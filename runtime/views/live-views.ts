@@ -100,6 +100,21 @@ export class LiveViews extends Views {
     };
   }
 
+  /**
+   * Reads one namespace from the store's index into a view that never changes, so that a host need not follow all
+   * Events. Returns undefined if there is no index, or if the type's cache is loaded, routed or only of metadata.
+   */
+  async copyNamespace<P>(spec: ViewSpec<P>, namespace: string): Promise<View<P> | undefined> {
+    const untyped = spec as ViewSpec<unknown>;
+    if (this.#cachesFor(untyped) !== this.caches || this.#isRouted(untyped)) return undefined;
+    const copy = await this.caches.forNamespace(spec.type, { namespace, limit: 0, avoidsCache: true });
+    if (!copy) return undefined;
+    const empty = new LiveView(spec, copy, this.deps, () => false);
+    const view = await empty.fill(this.#initialParses.parserFor(copy), this.#slicer);
+    view.close();
+    return view;
+  }
+
   #close(spec: ViewSpec<unknown>, open: OpenView): void {
     if (open.refCount > 0 || open.isPermanent) return;
     if (this.#views.get(spec) === open) this.#views.delete(spec);

@@ -26,6 +26,8 @@ export interface NamespaceQuery {
   readonly limit: number;
   /** The resourceVersion in the continue token of a later page. */
   readonly continuedVersion?: string | undefined;
+  /** True if the reader comes so rarely that following the type is never the cheaper way. */
+  readonly avoidsCache?: boolean;
 }
 
 /** A smaller type loads within a fraction of a second. */
@@ -65,10 +67,10 @@ export class NamespaceLists {
     this.#spent.delete(type);
   }
 
-  async #load(definition: KindDefinition, { namespace, limit }: NamespaceQuery): Promise<TypeCache | undefined> {
-    const { type } = definition;
+  async #load(definition: KindDefinition, query: NamespaceQuery): Promise<TypeCache | undefined> {
+    const [{ type }, { namespace, limit }] = [definition, query];
     const { generations } = this.dependencies;
-    if (!(await this.#reserve(type, namespace))) return undefined;
+    if (!(await this.#reserve(type, query))) return undefined;
     const store = limitToNamespace(this.dependencies.store, namespace);
     const copy = new TypeCache(definition, { ...this.dependencies.cache, store, freshness: new SoleWriterFreshness() });
     await copy.load(generations.seenGeneration(type));
@@ -77,9 +79,11 @@ export class NamespaceLists {
     return copy;
   }
 
-  async #reserve(type: string, namespace: string): Promise<boolean> {
+  async #reserve(type: string, { namespace, avoidsCache }: NamespaceQuery): Promise<boolean> {
     const counts = await this.dependencies.store.countIndexed?.(type, namespace, NAMESPACE_OBJECTS_MAX);
-    if (!counts || counts.total < TYPE_OBJECTS_MIN || counts.inNamespace >= NAMESPACE_OBJECTS_MAX) return false;
+    if (!counts || counts.inNamespace >= NAMESPACE_OBJECTS_MAX) return false;
+    if (avoidsCache) return true;
+    if (counts.total < TYPE_OBJECTS_MIN) return false;
     const spent = (this.#spent.get(type) ?? 0) + counts.inNamespace + LIST_COST;
     this.#spent.set(type, spent);
     return spent < counts.total;

@@ -39,6 +39,11 @@ export class ScopedViews extends Views {
     }
   }
 
+  override async borrowNamespace<P, T>(spec: ViewSpec<P>, namespace: string, use: (view: View<P>) => T): Promise<T> {
+    const copy = await this.views.copyNamespace(spec, namespace);
+    return copy ? use(copy) : super.borrowNamespace(spec, namespace, use);
+  }
+
   /** Also releases the views of deleted types, which would accumulate in a controller that follows all types. */
   #keep(handle: ViewHandle): void {
     for (const [key, old] of this.#handles) if (old.isObsolete() && this.#handles.delete(key)) old.release();

@@ -80,4 +80,12 @@ export abstract class Views {
   async borrow<P, T>(spec: ViewSpec<P>, use: (view: View<P>) => Promise<T>): Promise<T> {
     return use(await this.of(spec));
   }
+
+  /**
+   * Like `borrow`, for one look at one namespace. The view has everything that was committed there before the call, but
+   * it may lack other namespaces and later changes.
+   */
+  borrowNamespace<P, T>(spec: ViewSpec<P>, _namespace: string, use: (view: View<P>) => T): Promise<T> {
+    return this.borrow(spec, (view) => view.fresh().then(() => use(view)));
+  }
 }

@@ -89,3 +89,25 @@ async function outliveEvent(cluster: FullWorld) {
 test('hosts leave Events to the store, and still update and expire them', async (t) => {
   t.deepEqual(await runWithoutFaults(2, outliveEvent), { inMemory: [], isKept: true });
 });
+
+async function deleteNamespaceWithEvent(cluster: FullWorld) {
+  const gateway = cluster.gateways[0]!;
+  const stored = (type: string): string[] => [...cluster.audit.history.current(type).keys()];
+  Object.assign(cluster.server.truth, { countIndexed: async () => ({ total: 2, inNamespace: 1 }) });
+  for (const namespace of ['doomed', 'spared']) {
+    await gateway.request('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
+    const event = { metadata: { name: 'seen' }, involvedObject: { kind: 'Pod', namespace, name: 'web' } };
+    await gateway.request('POST', `/api/v1/namespaces/${namespace}/events`, event);
+  }
+  await gateway.request('DELETE', '/api/v1/namespaces/doomed');
+  await until(cluster, () => !stored('namespaces').includes('doomed'));
+  const followers = [...cluster.hosts.values()].filter(({ caches }) => caches!.loaded('events'));
+  return {
+    followers: followers.map(({ name }) => name),
+    left: stored('events').filter((key) => key.endsWith('/seen')),
+  };
+}
+
+test("a namespace's Events are deleted with it, and no host follows all Events for that", async (t) => {
+  t.deepEqual(await runWithoutFaults(2, deleteNamespaceWithEvent), { followers: [], left: ['spared/seen'] });
+});

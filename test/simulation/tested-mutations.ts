@@ -242,6 +242,13 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '[]',
   },
   {
+    name: "a namespace's deletion makes a host follow all Events",
+    module: 'runtime/views/live-views.js',
+    test: 'simulation/takeover',
+    find: 'avoidsCache: true',
+    replace: 'avoidsCache: false',
+  },
+  {
     name: 'all controllers scan a large view in one turn',
     module: 'runtime/reconcile/scan-gate.js',
     test: VIEWS.test,

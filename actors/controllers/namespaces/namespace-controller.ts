@@ -24,7 +24,7 @@ import { sweepGuards } from './sweep-guards.js';
 import { TRACKING } from '../workloads/job/job-pod.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
-import { findUnreadable, assertReadable } from '../../../runtime/views/unreadable.js';
+import { findUnreadable } from '../../../runtime/views/unreadable.js';
 
 const FINALIZER = 'kubernetes';
 const RECHECK_MS = 500;
@@ -35,6 +35,15 @@ const SWEEP = '(guards)';
 
 /** How a type is named in the condition's message. */
 const labelOf = ({ plural, group }: KindDefinition): string => `${plural}.${group}`;
+
+const asError = (error: unknown): Error => (error instanceof Error ? error : new Error(String(error)));
+
+/** The objects of one type in one namespace. */
+interface Content {
+  readonly items: readonly OwnershipInfo[];
+  /** The error of a further one that cannot be read. */
+  readonly unreadable: Error | undefined;
+}
 
 export class NamespaceController implements Controller {
   readonly name = 'namespace-controller';
@@ -121,20 +130,13 @@ export class NamespaceController implements Controller {
     const failures: string[] = [];
     const empty = async (kind: KindDefinition): Promise<void> => {
       await this.#closeGuard(kind.type, uid);
-      // A lasting view of Events would make this host follow all of them.
-      await this.#context.views.borrow(objectsView(kind.type), (view) => emptyView(kind, view));
-    };
-    const emptyView = async (kind: KindDefinition, view: View<OwnershipInfo>): Promise<void> => {
-      await view.fresh();
-      try {
-        const doomed = [...view.by('namespace', name)].filter(({ deletionTimestamp }) => !deletionTimestamp);
-        await inBatches(doomed, (item) => remove(client, kind.type, item));
-        await view.fresh();
-        assertReadable(view, name);
-      } catch (error) {
-        failures.push(error instanceof Error ? error.message : String(error));
-      }
-      for (const item of view.by('namespace', name)) {
+      const before = await this.#readContent(kind.type, name);
+      const doomed = before.items.filter(({ deletionTimestamp }) => !deletionTimestamp);
+      const refusal = await inBatches(doomed, (item) => remove(client, kind.type, item)).then(() => undefined, asError);
+      const after = doomed.length > 0 ? await this.#readContent(kind.type, name) : before;
+      const failure = refusal ?? after.unreadable;
+      if (failure) failures.push(failure.message);
+      for (const item of after.items) {
         instances.set(labelOf(kind), (instances.get(labelOf(kind)) ?? 0) + 1);
         for (const finalizer of item.finalizers ?? []) finalizers.set(finalizer, (finalizers.get(finalizer) ?? 0) + 1);
       }
@@ -147,6 +149,13 @@ export class NamespaceController implements Controller {
     );
     await inBatches(kinds.filter(isEvent), empty);
     return { instances, finalizers, failures };
+  }
+
+  #readContent(type: string, namespace: string): Promise<Content> {
+    return this.#context.views.borrowNamespace(objectsView(type), namespace, (view) => ({
+      items: [...view.by('namespace', namespace)],
+      unreadable: findUnreadable(view, namespace),
+    }));
   }
 
   async #closeGuard(type: string, uid: string): Promise<void> {

@@ -157,6 +157,10 @@ export class FakeViews {
   async borrow(spec: ViewSpec<any>, use: (view: FakeView<any>) => Promise<any>): Promise<any> {
     return use(await this.of(spec));
   }
+
+  async borrowNamespace(spec: ViewSpec<any>, _namespace: string, use: (view: FakeView<any>) => any): Promise<any> {
+    return use(await this.of(spec));
+  }
 }
 
 const about = (type: string, key: ObjectKey) => {
