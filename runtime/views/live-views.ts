@@ -102,7 +102,7 @@ export class LiveViews extends Views {
 
   /**
    * Reads one namespace from the store's index into a view that never changes, so that a host need not follow all
-   * Events. Returns undefined if there is no index, or if the type's cache is loaded, routed or only of metadata.
+   * Events. Returns undefined if there is no index, or if the type's cache is routed or only of metadata.
    */
   async copyNamespace<P>(spec: ViewSpec<P>, namespace: string): Promise<View<P> | undefined> {
     const untyped = spec as ViewSpec<unknown>;

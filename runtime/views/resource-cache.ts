@@ -137,7 +137,7 @@ export interface ResourceCaches {
   forList(type: string): ResourceCache | Promise<ResourceCache>;
   /**
    * Returns the objects of one namespace as of now, or as of a continued list, if reading them alone is cheaper than
-   * loading the type. Returns undefined at once if the type is loaded.
+   * loading the type. Returns undefined at once if the type is loaded, unless the query avoids the cache.
    */
   forNamespace(type: string, query: NamespaceQuery): Promise<ResourceCache | undefined> | undefined;
   /** Like `forList`, for one object. Returns undefined if reading that object alone is cheaper or quicker. */

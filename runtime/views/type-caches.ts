@@ -136,7 +136,8 @@ export class TypeCaches implements ResourceCaches {
 
   forNamespace(type: string, query: NamespaceQuery): Promise<TypeCache | undefined> | undefined {
     const definition = this.kindByType(type);
-    return definition && !this.#loaded.has(type) ? this.#namespaceLists?.read(definition, query) : undefined;
+    const prefersCache = this.#loaded.has(type) && !query.avoidsCache;
+    return definition && !prefersCache ? this.#namespaceLists?.read(definition, query) : undefined;
   }
 
   #openForRead(type: string, how: 'markRead' | 'markGet'): TypeCache | Promise<TypeCache> {
