@@ -152,6 +152,15 @@ export class ChangeFeeds implements Freshness {
     this.#subscriptions.set(subject, this.ports.bus.subscribe(subject, handler));
   }
 
+  /** The latest store generation of a type that this process has seen, in its feed or in a direct read. */
+  seenGeneration(type: string): number {
+    return Math.max(this.#feeds.get(type)?.seenGeneration ?? 0, this.directReads.seenGeneration(type));
+  }
+
+  noteGeneration(type: string, storeGeneration: number): void {
+    this.directReads.noteGeneration(type, storeGeneration);
+  }
+
   /** Stops following a type. Idempotent. */
   unfollow(type: string): void {
     const feed = this.#feeds.get(type);

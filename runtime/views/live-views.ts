@@ -101,12 +101,10 @@ export class LiveViews extends Views {
   }
 
   /**
-   * Reads one namespace from the store's index into a view that never changes, so that a host need not follow all
-   * Events. Returns undefined if there is no index, or if the type's cache is routed or only of metadata.
+   * Reads one namespace from the store's index into a view that never changes. Returns undefined if there is no index,
+   * the namespace is very large, or the read fails.
    */
   async copyNamespace<P>(spec: ViewSpec<P>, namespace: string): Promise<View<P> | undefined> {
-    const untyped = spec as ViewSpec<unknown>;
-    if (this.#cachesFor(untyped) !== this.caches || this.#isRouted(untyped)) return undefined;
     const copy = await this.caches.forNamespace(spec.type, { namespace, limit: 0, avoidsCache: true });
     if (!copy) return undefined;
     const empty = new LiveView(spec, copy, this.deps, () => false);

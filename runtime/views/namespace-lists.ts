@@ -26,7 +26,7 @@ export interface NamespaceQuery {
   readonly limit: number;
   /** The resourceVersion in the continue token of a later page. */
   readonly continuedVersion?: string | undefined;
-  /** True if the reader comes so rarely that a cache is not worth loading or keeping for it. */
+  /** Reads from the index even if the type is small or cached. */
   readonly avoidsCache?: boolean;
 }
 

@@ -87,7 +87,7 @@ export class TypeCaches implements ResourceCaches {
         store: options.feeds.unroutedStore,
         clock,
         logger: options.feeds.logger,
-        generations: options.feeds.directReads,
+        generations: options.feeds,
         cache: this.#cacheDependencies,
       });
     const feeds = options.metadataFeeds;

@@ -82,8 +82,8 @@ export abstract class Views {
   }
 
   /**
-   * Like `borrow`, for one look at one namespace. The view has everything that was committed there before the call, but
-   * it may lack other namespaces and later changes.
+   * Like `borrow`, for a single read of one namespace, of a type that is not worth following. The view has everything
+   * that was committed there before the call, but it may lack other namespaces and later changes.
    */
   borrowNamespace<P, T>(spec: ViewSpec<P>, _namespace: string, use: (view: View<P>) => T): Promise<T> {
     return this.borrow(spec, (view) => view.fresh().then(() => use(view)));

@@ -93,12 +93,12 @@ test('hosts leave Events to the store, and still update and expire them', async 
 async function deleteNamespaceWithEvent(cluster: FullWorld) {
   const gateway = cluster.gateways[0]!;
   const stored = (type: string): string[] => [...cluster.audit.history.current(type).keys()];
-  Object.assign(cluster.server.truth, { countIndexed: async () => ({ total: 2, inNamespace: 1 }) });
   for (const namespace of ['doomed', 'spared']) {
     await gateway.request('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
     const event = { metadata: { name: 'seen' }, involvedObject: { kind: 'Pod', namespace, name: 'web' } };
     await gateway.request('POST', `/api/v1/namespaces/${namespace}/events`, event);
   }
+  await until(cluster, () => cluster.server.index!.isComplete('events'));
   await gateway.request('DELETE', '/api/v1/namespaces/doomed');
   await until(cluster, () => !stored('namespaces').includes('doomed'));
   const followers = [...cluster.hosts.values()].filter(({ caches }) => caches!.loaded('events'));
@@ -109,5 +109,8 @@ async function deleteNamespaceWithEvent(cluster: FullWorld) {
 }
 
 test("a namespace's Events are deleted with it, and no host follows all Events for that", async (t) => {
-  t.deepEqual(await runWithoutFaults(2, deleteNamespaceWithEvent), { followers: [], left: ['spared/seen'] });
+  t.deepEqual(await runWithoutFaults(2, deleteNamespaceWithEvent, { hasIndex: true }), {
+    followers: [],
+    left: ['spared/seen'],
+  });
 });

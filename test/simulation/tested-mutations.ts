@@ -249,6 +249,13 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'avoidsCache: false',
   },
   {
+    name: "a namespace's copy ignores the store generation that its type's feed has seen",
+    module: 'runtime/views/change-feeds.js',
+    test: 'unit/runtime/views/namespace-lists',
+    find: 'Math.max(this.#feeds.get(type)?.seenGeneration ?? 0, ',
+    replace: 'Math.max(0, ',
+  },
+  {
     name: 'all controllers scan a large view in one turn',
     module: 'runtime/reconcile/scan-gate.js',
     test: VIEWS.test,

@@ -41,8 +41,8 @@ const asError = (error: unknown): Error => (error instanceof Error ? error : new
 /** The objects of one type in one namespace. */
 interface Content {
   readonly items: readonly OwnershipInfo[];
-  /** The error of a further one that cannot be read. */
-  readonly unreadable: Error | undefined;
+  /** Why an object could not be read or deleted. */
+  readonly failure: Error | undefined;
 }
 
 export class NamespaceController implements Controller {
@@ -130,13 +130,9 @@ export class NamespaceController implements Controller {
     const failures: string[] = [];
     const empty = async (kind: KindDefinition): Promise<void> => {
       await this.#closeGuard(kind.type, uid);
-      const before = await this.#readContent(kind.type, name);
-      const doomed = before.items.filter(({ deletionTimestamp }) => !deletionTimestamp);
-      const refusal = await inBatches(doomed, (item) => remove(client, kind.type, item)).then(() => undefined, asError);
-      const after = doomed.length > 0 ? await this.#readContent(kind.type, name) : before;
-      const failure = refusal ?? after.unreadable;
+      const { items, failure } = await this.#deleteOfType(kind.type, name, client);
       if (failure) failures.push(failure.message);
-      for (const item of after.items) {
+      for (const item of items) {
         instances.set(labelOf(kind), (instances.get(labelOf(kind)) ?? 0) + 1);
         for (const finalizer of item.finalizers ?? []) finalizers.set(finalizer, (finalizers.get(finalizer) ?? 0) + 1);
       }
@@ -151,11 +147,25 @@ export class NamespaceController implements Controller {
     return { instances, finalizers, failures };
   }
 
+  /** Returns what remains. */
+  async #deleteOfType(type: string, namespace: string, client: ResourceClient): Promise<Content> {
+    const before = await this.#readContent(type, namespace);
+    const doomed = before.items.filter(({ deletionTimestamp }) => !deletionTimestamp);
+    if (doomed.length === 0) return before;
+    const refusal = await inBatches(doomed, (item) => remove(client, type, item)).then(() => undefined, asError);
+    const after = await this.#readContent(type, namespace).catch((error) => ({ ...before, failure: asError(error) }));
+    return { items: after.items, failure: refusal ?? after.failure };
+  }
+
   #readContent(type: string, namespace: string): Promise<Content> {
-    return this.#context.views.borrowNamespace(objectsView(type), namespace, (view) => ({
+    const [{ views }, spec] = [this.#context, objectsView(type)];
+    const contentOf = (view: View<OwnershipInfo>): Content => ({
       items: [...view.by('namespace', namespace)],
-      unreadable: findUnreadable(view, namespace),
-    }));
+      failure: findUnreadable(view, namespace),
+    });
+    // Events have no metadata feed, so a view would make this host load and follow those of all namespaces.
+    if (type === 'events') return views.borrowNamespace(spec, namespace, contentOf);
+    return views.borrow(spec, (view) => view.fresh().then(() => contentOf(view)));
   }
 
   async #closeGuard(type: string, uid: string): Promise<void> {

@@ -63,3 +63,15 @@ test('the cache is loaded for a small type, without an index, and after lists th
     t.is(lists, directLists + 1);
   }
 });
+
+test('a copy that avoids a loaded cache is not read from a store that the cache knows to be replaced', async (t) => {
+  const [{ stage, reader }, replaced] = [await startGateway(4), (await startGateway(4)).stage.store];
+  const copy = () => reader.caches.forNamespace(TYPE, { namespace: 'shop', limit: 0, avoidsCache: true });
+  const cache = await reader.caches.of(TYPE);
+  t.is((await copy())?.size, 3);
+  await stage.restart('second');
+  await cache.fresh();
+  for (const read of ['newest', 'generations', 'load', 'readLog'] as const)
+    Object.assign(stage.store, { [read]: replaced[read].bind(replaced) });
+  t.is(await copy(), undefined);
+});

@@ -3,7 +3,7 @@ import type { Difference, State } from './differences.js';
 import { fieldsOf } from './object-fields.js';
 
 const CONDITION = /^\.status\.conditions\[[^\]]*\]/;
-/** These stay when nothing asks for them any more, as data or as history. */
+/** Kinds that are retained as data or history after they are no longer needed. */
 const LEFT_BEHIND_KINDS = ['PersistentVolumeClaim', 'ControllerRevision', 'ReplicaSet'];
 
 /** The expected objects before and after the missed step, and after the one that follows it. */
@@ -15,7 +15,7 @@ export interface MissedStep {
 
 /**
  * What only the missed state leaves behind need not exist, such as the claim of a further replica. Whether the later
- * states ask for it too is not known, so the report names it. Any other object that stays is taken to be needed.
+ * states ask for it too is not known, so the report names it. An absent object of another kind is a finding.
  */
 export function isSparedObject({ object, path, expected, actual }: Difference, { before, after }: MissedStep): boolean {
   if (path !== '' || Number(actual) > Number(expected)) return false;

@@ -225,7 +225,7 @@ test('after a missed step, only a condition that came and went with it may be ab
   t.false(isExcused('False True False', 'absent'));
 });
 
-test('after a missed step, only as many claims may be absent as it has brought, and nothing that is in use', (t) => {
+test('after a missed step, only as many claims may be absent as it has brought, and no objects of other kinds', (t) => {
   const isExcused = (kind: string, left: number) => {
     const aState = (length: number) =>
       new Map([[`${kind} default/a`, Array.from({ length }, () => aMap('a', {}, {}, kind))]]);
