@@ -17,10 +17,10 @@ const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/
  */
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
 /**
- * When it refuses to scale down, it only logs the error of its status update, and does not try again. Another
- * reconciliation often hides that, also on Kubernetes.
+ * When it refuses to scale down, or succeeds after an error, it only logs the error of its status update, and does not
+ * try again. Another reconciliation often hides that, also on Kubernetes.
  */
-const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
+const LOST_STATUS = /in fail:\d:update:rabbitmqclusters\S*\/status:\d+: \S+ \S+ .status.conditions\[ReconcileSuccess\]/;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
 
 function applyBroker(replicas: number, storage: string): object {
@@ -55,14 +55,14 @@ export async function sweepsOnTroupe(): Promise<Sweep[]> {
       flags: ['--scenario', resize],
       command,
       expected: [SMALL_CLAIM],
-      allowed: [STALE_CONDITION],
+      allowed: [STALE_CONDITION, LOST_STATUS],
     },
     {
       title: 'RabbitMQ scales',
       flags: ['--scenario', scale],
       command,
       expected: [OTHER_REPLICAS],
-      allowed: [STALE_CONDITION, LOST_REFUSAL],
+      allowed: [STALE_CONDITION, LOST_STATUS],
     },
   ];
 }
