@@ -7,7 +7,7 @@ const slabBytes = 4 * 1024 * 1024;
 /** Slabs start small and grow only with the live bytes, because most types have few objects, which may change often. */
 const firstSlabBytes = 16 * 1024;
 /** Limits slab growth to this fraction of the live bytes, because the current slab is never compacted. */
-const newSlabShare = 0.25;
+const newSlabShare = 1 / 16;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;
 /** Each type has its own arena, and may waste this much. At least this much is released between two compactions. */

@@ -2,16 +2,15 @@
  * Converts field sets to and from `fieldsV1` JSON. Both directions are cached, since most objects of a type share a few
  * sets.
  */
-import { TextCache } from '../meta/text-cache.js';
+import { sharedTextCache } from '../meta/text-cache.js';
 import { api } from '../limits.js';
-import { dropOldest } from '../meta/drop-oldest.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF, union } from './field-set.js';
 import { compareElements, isOrderedAsText, readElement } from './path-element.js';
 
 const ITSELF = '.';
 
-const sets = new Map<string, FieldSet>();
 const SETS_MAX = 512;
+const sets = sharedTextCache<FieldSet>(SETS_MAX);
 /** Longer JSON is not cached: it is rare and seldom repeats. */
 const CACHED_LENGTH_MAX = 8_192;
 
@@ -51,7 +50,7 @@ const compareTexts = (a: string, b: string): number => (a < b ? -1 : 1);
 
 const QUOTED_MAX = 4_096;
 /** Caches each path element as a JSON key with its colon. Objects of a type mostly share a few elements. */
-const quotedTexts = new TextCache<string>(QUOTED_MAX);
+const quotedTexts = sharedTextCache<string>(QUOTED_MAX);
 
 function quoted(element: string): string {
   let text = quotedTexts.get(element);
@@ -70,7 +69,6 @@ export function setOfText(text: string): FieldSet {
   if (set !== EMPTY) set.text = text;
   if (text.length > CACHED_LENGTH_MAX) return set;
   sets.set(text, set);
-  dropOldest(sets, SETS_MAX);
   return set;
 }
 

@@ -2,7 +2,7 @@
  * Parses and serializes `metadata.managedFields`. In stored and transmitted objects the list is one contiguous JSON
  * string (meta/canonical.ts), which is parsed only by code that changes it.
  */
-import { TextCache } from '../meta/text-cache.js';
+import { sharedTextCache } from '../meta/text-cache.js';
 import { type FieldSet, isEmpty } from './field-set.js';
 import { setOfFields, setOfText, textOfSet } from './field-set-text.js';
 
@@ -100,7 +100,7 @@ export function parseManagedFields(text: string): readonly ManagedEntry[] {
 
 const LISTS_MAX = 64;
 /** Caches parsed lists. Objects that were created together have the same list. */
-const lists = new TextCache<readonly ManagedEntry[]>(LISTS_MAX);
+const lists = sharedTextCache<readonly ManagedEntry[]>(LISTS_MAX);
 
 function read(text: string): ManagedEntry[] {
   const entries: ManagedEntry[] = [];

@@ -2,7 +2,7 @@
  * Path elements as `managedFields` spells them: `f:name` for a field or map key, `k:{"name":"web"}` for a list item
  * identified by its keys, and `v:"a"` for a value in a set. Equal elements are equal strings.
  */
-import { TextCache } from '../meta/text-cache.js';
+import { sharedTextCache, type TextCache } from '../meta/text-cache.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { parseExactly } from '../json/slow-json.js';
 import { isJsonObject } from '../patch/json-value.js';
@@ -52,7 +52,7 @@ function keyElement(item: Readonly<Record<string, unknown>>, { name, default: by
   if (value === undefined) return undefined;
   if (typeof value !== 'string') return `k:{${goJson(name)}:${goJson(value)}}`;
   let known = keyElements.get(name);
-  if (!known) keyElements.set(name, (known = new TextCache(CACHED_KEYS_MAX)));
+  if (!known) keyElements.set(name, (known = sharedTextCache(CACHED_KEYS_MAX)));
   let element = known.get(value);
   if (element === undefined) {
     element = `k:{${goJson(name)}:${goJson(value)}}`;

@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { startTextCacheSweeps } from '../../runtime/process/text-cache-sweeps.js';
 import { release } from '../../schemas/release.js';
 import { createDataDirectory, hideFromGit } from '../node/data-directory.js';
 import { fileLogger } from '../process/file-logger.js';
@@ -26,7 +27,7 @@ export function createProcessContext(
   const log = path.join(dataDirectory, `${role}.log`);
   keepMachineAddress(dataDirectory, existsSync(log));
   const ports = processPorts(fileLogger(log), new Progress());
-  const cleanups: Cleanups = [];
+  const cleanups: Cleanups = [startTextCacheSweeps(ports.clock)];
   const keepAlive = setInterval(() => {}, keepAliveMs); // Nothing else holds the event loop open while waiting.
   const close = async () => {
     await runCleanups(cleanups);

@@ -20,6 +20,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { type SnapshotStore, StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-setting.js';
+import { startTextCacheSweeps } from '../../runtime/process/text-cache-sweeps.js';
 import { IdleUnloader } from '../../runtime/views/idle-unloader.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
@@ -124,6 +125,7 @@ export interface EmbeddedCluster {
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { dataDirectory, logger, progress } = options;
   const context: ProcessContext = { ...processPorts(logger, progress), dataDirectory, cleanups: [] };
+  context.cleanups.push(startTextCacheSweeps(context.clock));
   const stop = () => runCleanups(context.cleanups);
   try {
     return { ...(await startComponents(options, context)), stop };
