@@ -1,4 +1,4 @@
-/** Makes a server's shared text caches forget the entries of deleted objects. */
+/** Periodically removes unused entries from the shared text caches. */
 import { sweepSharedTextCaches } from '../../schemas/meta/text-cache.js';
 import type { Clock } from './clock.js';
 

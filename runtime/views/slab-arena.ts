@@ -1,5 +1,5 @@
 /**
- * A bump allocator for object bytes. It fills large buffers (slabs), so that 100,000 objects are only a few dozen
+ * A bump allocator for object bytes. It fills large buffers (slabs), so that 100,000 objects are only about a hundred
  * allocations for the garbage collector. Released bytes are counted but not reused. A slab is collected once nothing
  * references it, and `sparse` lists the slabs that are worth compacting.
  */

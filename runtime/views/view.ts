@@ -82,8 +82,8 @@ export abstract class Views {
   }
 
   /**
-   * Like `borrow`, for a single read of one namespace, of a type that is not worth following. The view has everything
-   * that was committed there before the call, but it may lack other namespaces and later changes.
+   * Like `borrow`, but reads one namespace once, without following the type. The view has everything that was committed
+   * there before the call, but it may lack other namespaces and later changes. Only for types without a metadata feed.
    */
   borrowNamespace<P, T>(spec: ViewSpec<P>, _namespace: string, use: (view: View<P>) => T): Promise<T> {
     return this.borrow(spec, (view) => view.fresh().then(() => use(view)));

@@ -17,7 +17,7 @@ export class TextCache<V> {
     return this.#values.get(key) ?? this.#revive(key);
   }
 
-  /** A full cache is emptied first. */
+  /** Adds a key that `get` has not found. A full cache is emptied first. */
   set(key: string, value: V): void {
     if (this.size >= this.sizeMax || this.#keysLength > KEYS_LENGTH_MAX) this.clear();
     this.#values.set(key, value);
@@ -48,7 +48,7 @@ export class TextCache<V> {
 
 const sharedCaches: TextCache<unknown>[] = [];
 
-/** Returns a cache that lasts as long as the process. It is swept, because keys with UIDs or addresses fall out of use. */
+/** Returns a cache that lasts as long as the process. It is swept, because keys with UIDs or addresses soon go unused. */
 export function sharedTextCache<V>(sizeMax: number): TextCache<V> {
   const cache = new TextCache<V>(sizeMax);
   sharedCaches.push(cache);

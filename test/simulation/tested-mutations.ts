@@ -91,8 +91,8 @@ export const testedMutations: readonly TestedMutation[] = [
     name: 'caches on demand: a new cache trusts a store that its predecessor knew to be replaced',
     module: 'runtime/views/change-feeds.js',
     test: 'unit/runtime/views/cache-release',
-    find: 'this.directReads.seenGeneration(type)',
-    replace: '0',
+    find: '(type) => this.directReads.seenGeneration(type)',
+    replace: '() => 0',
   },
   {
     name: 'every hello starts another wake',

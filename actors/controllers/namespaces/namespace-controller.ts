@@ -147,7 +147,7 @@ export class NamespaceController implements Controller {
     return { instances, finalizers, failures };
   }
 
-  /** Returns what remains. */
+  /** Returns what remains. If that cannot be read, all objects count as remaining. */
   async #deleteOfType(type: string, namespace: string, client: ResourceClient): Promise<Content> {
     const before = await this.#readContent(type, namespace);
     const doomed = before.items.filter(({ deletionTimestamp }) => !deletionTimestamp);
@@ -157,6 +157,7 @@ export class NamespaceController implements Controller {
     return { items: after.items, failure: refusal ?? after.failure };
   }
 
+  /** A controller's views are fresh when it borrows them. */
   #readContent(type: string, namespace: string): Promise<Content> {
     const [{ views }, spec] = [this.#context, objectsView(type)];
     const contentOf = (view: View<OwnershipInfo>): Content => ({
@@ -165,7 +166,7 @@ export class NamespaceController implements Controller {
     });
     // Events have no metadata feed, so a view would make this host load and follow those of all namespaces.
     if (type === 'events') return views.borrowNamespace(spec, namespace, contentOf);
-    return views.borrow(spec, (view) => view.fresh().then(() => contentOf(view)));
+    return views.borrow(spec, async (view) => contentOf(view));
   }
 
   async #closeGuard(type: string, uid: string): Promise<void> {

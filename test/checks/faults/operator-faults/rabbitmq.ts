@@ -17,10 +17,12 @@ const OTHER_REPLICAS = /in miss:2: StatefulSet .*replicas is "2" instead of "3"/
  */
 const STALE_CONDITION = /in lag:\d:endpoints: RabbitmqCluster .*ClusterAvailable/;
 /**
- * When it refuses to scale down, or succeeds after an error, it only logs the error of its status update, and does not
- * try again. Another reconciliation often hides that, also on Kubernetes.
+ * When the operator refuses to scale down, it only logs the error of its status update, and does not try again. Another
+ * reconciliation often hides that, also on Kubernetes.
  */
-const LOST_STATUS = /in fail:\d:update:rabbitmqclusters\S*\/status:\d+: \S+ \S+ .status.conditions\[ReconcileSuccess\]/;
+const LOST_REFUSAL = /in fail:3:update:rabbitmqclusters.*ReconcileSuccess.*instead of "False"/;
+/** It does the same with its last status update, so the condition of an earlier conflict can stay. */
+const LOST_SUCCESS = /in fail:1:update:rabbitmqclusters.*ReconcileSuccess.*"FailedCLICommand" instead of "Success"/s;
 const RESIZING = 'kill:2:delete:statefulsets/default/shop-server:1';
 
 function applyBroker(replicas: number, storage: string): object {
@@ -55,14 +57,14 @@ export async function sweepsOnTroupe(): Promise<Sweep[]> {
       flags: ['--scenario', resize],
       command,
       expected: [SMALL_CLAIM],
-      allowed: [STALE_CONDITION, LOST_STATUS],
+      allowed: [STALE_CONDITION, LOST_SUCCESS],
     },
     {
       title: 'RabbitMQ scales',
       flags: ['--scenario', scale],
       command,
       expected: [OTHER_REPLICAS],
-      allowed: [STALE_CONDITION, LOST_STATUS],
+      allowed: [STALE_CONDITION, LOST_REFUSAL, LOST_SUCCESS],
     },
   ];
 }
