@@ -1,5 +1,5 @@
 /**
- * `npm run bench [-- NAME…]` measures each figure and its baseline in the same run. `--write` also puts the table into
+ * `npm run bench [-- NAME…]` measures each figure and its baseline in the same run. `--write` also puts the figures into
  * the documentation, and `--beside COMMIT` compares with another build instead.
  */
 import { Command, InvalidArgumentError } from 'commander';
@@ -21,6 +21,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   runtimes: async () => (await import('./benchmarks/runtimes.js')).runtimes,
   stack: async () => (await import('./benchmarks/stack.js')).stack,
   memory: async () => (await import('./benchmarks/memory.js')).memory,
+  worker: async () => (await import('./benchmarks/worker.js')).worker,
   network: async () => (await import('./benchmarks/network.js')).network,
   edge: async () => (await import('./benchmarks/ingress-proxy.js')).ingressProxy,
   start: async () => (await import('./benchmarks/start.js')).start,
@@ -59,6 +60,7 @@ const optional = new Set([
   'runtimes',
   'scale-out',
   'takeover',
+  'worker',
 ]);
 
 interface Options {
@@ -73,7 +75,7 @@ const command: Command = new Command('npm run bench --')
     '[names...]',
     `Benchmarks to run (default: all but ${[...optional].join(', ')}): ${Object.keys(benchmarks).join(', ')}`,
   )
-  .option('--write', 'Also replace the table in docs/development/benchmarks.md')
+  .option('--write', 'Also replace the figures in docs/development/benchmarks.md')
   .option('--beside <commit>', 'Compare with another commit or a built checkout; this mode has its own benchmark names')
   .option('--limit <percent>', 'With --beside, fail if a figure is more than this much worse', parsePercent)
   .addHelpText(

@@ -41,8 +41,12 @@ const others = ['bench', 'test'];
  * The young generation is limited to 32 MB: V8's default is larger and keeps more memory, while with 16 MB a large
  * rollout needs a tenth more CPU time. The old generation is collected when it has doubled: by default it grows to 2.5
  * times its live size, which is 30 MB more with 100,000 objects. Buffers count toward that size: by default, every 64 MB
- * of new buffers starts a full collection, and a busy host with 100,000 pods never stops collecting. See heap-limit.ts for
- * the heap's limit. V8 aborts if it gets that together with --max-heap-size.
+ * of new buffers starts a full collection, and a busy host with 100,000 pods never stops collecting.
+ *
+ * Pretenuring is off. V8 sees a burst of requests survive one collection, and from then on allocates their state in the old
+ * generation. That keeps every request's body alive until a full collection, and adds a quarter to a Pod's create.
+ *
+ * See heap-limit.ts for the heap's limit. V8 aborts if it gets that together with --max-heap-size.
  */
 const serverFlags = fs
   .readFileSync(path.join(__dirname, 'node-flags'), 'utf8')

@@ -103,7 +103,7 @@ export async function kubernetes(say: (text: string) => void): Promise<readonly 
   const sides: Side[] = [];
   try {
     const theirs = await KubernetesCluster.start(1);
-    sides.push(new Side('Kubernetes', theirs.target, theirs.pids, theirs));
+    sides.push(new Side(`Kubernetes ${await theirs.readVersion()}`, theirs.target, theirs.pids, theirs));
     const single = await TroupeServer.start();
     sides.push(new Side('one process', single.target, [single.pid], single));
     const cluster = await ClusterProcesses.start({ hosts: 1, execArgv: process.execArgv });
@@ -126,12 +126,12 @@ function compare(ours: Side, theirs: Side): Figure[] {
     return {
       name: `${verb}, ${ours.name}`,
       value: perSecond(rate),
-      limit: `${perSecond(baseline)} (Kubernetes)`,
+      limit: `${perSecond(baseline)} (${theirs.name})`,
       ratio: rate / baseline,
       note: `${cpu} µs of CPU each; Kubernetes ${theirCpu} µs`,
     };
   });
   const [mb, theirMb] = [ours.pssMb, theirs.pssMb];
   const name = `Memory (PSS) afterwards, ${ours.name}`;
-  return [...rates, { name, value: `${mb} MB`, limit: `${theirMb} MB (Kubernetes)`, ratio: mb / theirMb }];
+  return [...rates, { name, value: `${mb} MB`, limit: `${theirMb} MB (${theirs.name})`, ratio: mb / theirMb }];
 }

@@ -11,6 +11,24 @@ export const resultsPage = fileURLToPath(new URL('../../../docs/development/benc
 const BEGIN = '<!-- benchmarks:begin -->';
 const END = '<!-- benchmarks:end -->';
 
+/** The benchmarks under each heading. Other pages link to these headings. */
+const SECTIONS: Readonly<Record<string, readonly string[]>> = {
+  'Compared with Kubernetes': ['kubernetes', 'workloads'],
+  'One process': ['api', 'watch', 'start', 'client'],
+  Memory: ['memory', 'objects', 'host-memory', 'worker'],
+  'Scale-out': ['cluster', 'scale-out', 'capacity'],
+  Takeovers: ['takeover', 'large-takeover'],
+  'The distributed form on one machine': ['distributed'],
+  'Containers and stacks': ['docker', 'runtimes', 'stack'],
+  'Services and Ingress': ['network', 'edge'],
+  'Test clusters': ['test-cluster'],
+  Federation: ['federation'],
+  Dashboard: ['dashboard'],
+  Rehearsal: ['rehearsal'],
+  'Log archive': ['logs'],
+};
+const OTHER_SECTION = 'Other figures';
+
 export interface Run {
   /** The command that repeats the run, including its environment variables. */
   readonly command: string;
@@ -35,21 +53,30 @@ export function splitPage(file: string): readonly [string, string] {
 
 export function writeResults(file: string, { command, machine, tree, results }: Run): void {
   const [before, after] = splitPage(file);
-  const rows = [...results].flatMap(([name, figures]) => figures.map((figure) => formatRow(name, figure)));
-  const table = ['| Benchmark | Figure | Result | Baseline | Ratio | Notes |', '|---|---|---|---|---|---|', ...rows];
-  writeFileSync(
-    file,
-    [
-      before,
-      `Measured in one run of \`${command}\` at ${describeCommit(tree)} on ${machine}.`,
-      table.join('\n'),
-      after,
-    ].join('\n\n'),
-  );
+  const origin = `Measured in one run at ${describeCommit(tree)} on ${machine}:`;
+  const byHeading = Map.groupBy(results.keys(), headingOf);
+  const sections = [...Object.keys(SECTIONS), OTHER_SECTION].flatMap((heading) => {
+    const names = byHeading.get(heading);
+    return names ? formatSection(heading, names, results) : [];
+  });
+  writeFileSync(file, [before, origin, ['```sh', command, '```'].join('\n'), ...sections, after].join('\n\n'));
 }
 
-function formatRow(benchmark: string, { name, value, limit, ratio, p50, p99, note }: Figure): string {
+const headingOf = (benchmark: string): string =>
+  Object.keys(SECTIONS).find((heading) => SECTIONS[heading]!.includes(benchmark)) ?? OTHER_SECTION;
+
+/** Returns the section's paragraphs. */
+function formatSection(heading: string, names: readonly string[], results: Run['results']): string[] {
+  const rows = names.flatMap((name) => results.get(name)!).map(formatRow);
+  return [
+    `## ${heading}`,
+    `[Method](../../bench/README.md): ${names.map((name) => `\`${name}\``).join(', ')}.`,
+    ['| Figure | Result | Baseline | Ratio | Notes |', '|---|---|---|---|---|', ...rows].join('\n'),
+  ];
+}
+
+function formatRow({ name, value, limit, ratio, p50, p99, note }: Figure): string {
   const notes = [p50 && `p50 ${p50}`, p99 && `p99 ${p99}`, note].filter(Boolean).join('; ');
-  const cells = [`\`${benchmark}\``, name.trim(), value, limit ?? '', ratio?.toFixed(2) ?? '', notes];
+  const cells = [name.trim(), value, limit ?? '', ratio?.toFixed(2) ?? '', notes];
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 }

@@ -65,6 +65,12 @@ export class KubernetesCluster {
     }
   }
 
+  async readVersion(): Promise<string> {
+    const connection = await H2Connection.open(this.target);
+    const answer = await answerOf(connection, '/version').finally(() => connection.close());
+    return (answer as { gitVersion: string }).gitVersion;
+  }
+
   /** Excludes the stand-in kubelets. */
   get pids(): readonly number[] {
     return this.host.pids;

@@ -9,7 +9,11 @@ const run = {
   command: 'npm run bench',
   machine: 'two cores',
   tree: { commit: 'abc' },
-  results: new Map([['api', [figure]]]),
+  results: new Map([
+    ['bus', [{ name: 'requests', value: '9/s' }]],
+    ['api', [figure]],
+    ['start', [{ name: 'start', value: '1 s' }]],
+  ]),
 };
 
 function newPage(t: ExecutionContext, text: string): string {
@@ -20,16 +24,27 @@ function newPage(t: ExecutionContext, text: string): string {
   return file;
 }
 
-test('a run replaces only the text between the markers', (t) => {
+test('a run replaces only the text between the markers, with a section for each topic', (t) => {
   const file = newPage(t, 'Top\n<!-- benchmarks:begin -->\nold\n<!-- benchmarks:end -->\nBottom\n');
   writeResults(file, run);
   t.deepEqual(readFileSync(file, 'utf8').split('\n').filter(Boolean), [
     'Top',
     '<!-- benchmarks:begin -->',
-    'Measured in one run of `npm run bench` at abc on two cores.',
-    '| Benchmark | Figure | Result | Baseline | Ratio | Notes |',
-    '|---|---|---|---|---|---|',
-    '| `api` | a \\| b | 5/s | 10/s | 0.50 | p99 3 ms |',
+    'Measured in one run at abc on two cores:',
+    '```sh',
+    'npm run bench',
+    '```',
+    '## One process',
+    '[Method](../../bench/README.md): `api`, `start`.',
+    '| Figure | Result | Baseline | Ratio | Notes |',
+    '|---|---|---|---|---|',
+    '| a \\| b | 5/s | 10/s | 0.50 | p99 3 ms |',
+    '| start | 1 s |  |  |  |',
+    '## Other figures',
+    '[Method](../../bench/README.md): `bus`.',
+    '| Figure | Result | Baseline | Ratio | Notes |',
+    '|---|---|---|---|---|',
+    '| requests | 9/s |  |  |  |',
     '<!-- benchmarks:end -->',
     'Bottom',
   ]);
