@@ -137,7 +137,7 @@ async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Pr
       results.set(name, await benchmark((text) => process.stderr.write(`  ${text}\n`)));
     } catch (error) {
       process.stderr.write(`${name} failed: ${(error as Error).stack}\n`);
-      results.set(name, [{ name: 'the benchmark failed', value: '' }]);
+      results.set(name, [{ name: `the benchmark ${name} failed`, value: '' }]);
       process.exitCode = 1;
     }
   }

@@ -16,7 +16,7 @@ import { stderr } from '../server/process/terminal.js';
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
 /** The commands that keep running. */
-const SERVERS: readonly string[] = ['up', 'host', 'gateway', 'node', 'run'];
+const SERVERS: readonly string[] = ['up', 'host', 'gateway', 'node', 'node-container', 'keeper', 'run'];
 
 await main(process.argv);
 
@@ -30,7 +30,7 @@ async function main(argv: readonly string[]): Promise<void> {
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));
   setWarningOutput((line) => stderr.line(line));
-  if (SERVERS.includes(word)) (await import('./v8-optimizer.js')).switchOptimizerByLoad();
+  if (SERVERS.includes(word)) (await import('../server/process/v8-optimizer.js')).switchOptimizerByLoad();
   try {
     // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);

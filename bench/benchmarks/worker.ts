@@ -16,7 +16,7 @@ import type { Figure } from '../harness/report.js';
 
 interface Usage {
   readonly anonymousMb: number;
-  readonly pssMb: number;
+  readonly rssMb: number;
 }
 
 const FIGURE = "Anonymous memory of Troupe on a site's idle worker with three pods";
@@ -33,9 +33,11 @@ const mb = (value: number): string => `${Math.round(value)} MB`;
 
 export async function worker(say: (text: string) => void): Promise<readonly Figure[]> {
   if (process.getuid?.() !== 0) return [{ name: FIGURE, value: 'skipped', note: 'needs root' }];
-  Object.assign(process.env, mallocSettings); // The lab has no systemd, whose unit sets these.
-  const lab = await BareLab.start({ machines: 2, hasEngine: true, onPowerChange: () => {} });
-  const bare = execFile(process.execPath, ['--max-semi-space-size=1', '-e', BARE_PROGRAM]);
+  // The lab has no systemd, whose unit has the settings for malloc.
+  const environment = { ...mallocSettings, LAB_OWN_LOGS: 'yes' };
+  const lab = await BareLab.start({ machines: 2, hasEngine: true, environment, onPowerChange: () => {} });
+  const env = { ...process.env, ...mallocSettings };
+  const bare = execFile(process.execPath, ['--max-semi-space-size=1', '-e', BARE_PROGRAM], { env });
   try {
     await lab.ready();
     const [hub, machine] = lab.machines as [LabMachine, LabMachine];
@@ -51,7 +53,7 @@ export async function worker(say: (text: string) => void): Promise<readonly Figu
         value: mb(ours.anonymousMb),
         limit: `${mb(baseline.anonymousMb)} (Node.js with TLS and HTTP/2 loaded)`,
         ratio: ours.anonymousMb / baseline.anonymousMb,
-        note: `PSS ${mb(ours.pssMb)}, with the Node.js binary; both without containerd and the pods`,
+        note: `RSS ${mb(ours.rssMb)}, with the Node.js binary; both without containerd and the pods`,
       },
     ];
   } finally {
@@ -109,9 +111,15 @@ function findTroupePids(machine: LabMachine): number[] {
 }
 
 function sumUsage(pids: readonly number[]): Usage {
-  const memories = pids.map(memoryOf);
+  const memories = pids.flatMap((pid) => {
+    try {
+      return memoryOf(pid);
+    } catch {
+      return []; // A helper program has exited.
+    }
+  });
   return {
     anonymousMb: memories.reduce((sum, { rssMb, fileMb }) => sum + rssMb - fileMb, 0),
-    pssMb: memories.reduce((sum, { pssMb }) => sum + pssMb, 0),
+    rssMb: memories.reduce((sum, { rssMb }) => sum + rssMb, 0),
   };
 }

@@ -5,34 +5,46 @@
  */
 import type { Clock } from './clock.js';
 
+/** Totals since the start of the process. */
+export interface WorkTime {
+  /** Includes waits for a CPU, so it shows the load under a CPU quota. */
+  readonly eventLoopMs: number;
+  /** Includes other threads, such as that of the log archive. */
+  readonly cpuMs: number;
+}
+
 export interface Optimizer {
-  /** The total time that the event loop has spent working. */
-  busyMs(): number;
+  readWorkTime(): WorkTime;
   setRunning(isRunning: boolean): void;
 }
 
 const CHECK_MS = 1_000;
-/** Work beyond this share of the time counts as load, and idle time beyond it reduces the load. */
+/** The load rises while a process works for more than this share of the time, and otherwise falls. */
 const QUIET_SHARE = 0.1;
 /** A saturated process gets there in two seconds. */
 const STARTING_LOAD_MS = 1_500;
 /** An idle process loses this in a minute. A process begins with it, because its start is work too. */
 const LOAD_MAX_MS = 6_000;
 
-/** `optimizer` must be running. */
-export function optimizeWhileBusy(optimizer: Optimizer, clock: Clock): void {
+/** `optimizer` must be running. Returns a function that checks the load at once. */
+export function optimizeWhileBusy(optimizer: Optimizer, clock: Clock): () => void {
   let loadMs = LOAD_MAX_MS;
   let isRunning = true;
-  let last = { busyMs: optimizer.busyMs(), atMs: clock.monotonic() };
+  let last = { ...optimizer.readWorkTime(), atMs: clock.monotonic() };
   const check = (): void => {
-    const now = { busyMs: optimizer.busyMs(), atMs: clock.monotonic() };
-    const excessMs = now.busyMs - last.busyMs - QUIET_SHARE * (now.atMs - last.atMs);
+    const now = { ...optimizer.readWorkTime(), atMs: clock.monotonic() };
+    const workMs = Math.max(now.eventLoopMs - last.eventLoopMs, now.cpuMs - last.cpuMs);
+    const excessMs = workMs - QUIET_SHARE * (now.atMs - last.atMs);
     last = now;
     loadMs = Math.min(LOAD_MAX_MS, Math.max(0, loadMs + excessMs));
     const shouldRun = isRunning ? loadMs > 0 : loadMs >= STARTING_LOAD_MS;
     if (shouldRun !== isRunning) optimizer.setRunning(shouldRun);
     isRunning = shouldRun;
-    clock.after(CHECK_MS, check);
   };
-  clock.after(CHECK_MS, check);
+  const checkPeriodically = (): void => {
+    check();
+    clock.after(CHECK_MS, checkPeriodically);
+  };
+  clock.after(CHECK_MS, checkPeriodically);
+  return check;
 }

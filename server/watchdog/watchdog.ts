@@ -11,6 +11,7 @@ import { durationText } from '../process/durations.js';
 import { AsyncWorkTracker } from './async-work-tracker.js';
 import type { IncidentFile } from './incident-file.js';
 import { restartProcess } from '../process/restart-process.js';
+import { checkOptimizerLoad } from '../process/v8-optimizer.js';
 import { printableText } from '../../schemas/text/printable.js';
 import { splitKey } from '../../schemas/meta/object.js';
 
@@ -115,6 +116,7 @@ export class Watchdog {
 
   /** Runs between two instructions of the stalled code, so all that it does is synchronous. */
   #sample(): void {
+    checkOptimizerLoad(); // Otherwise, legitimate work could reach the limit because it runs unoptimized.
     const { limitMs } = this.options;
     const work = this.#tracker.current;
     const heap = process.getBuiltinModule('node:v8').getHeapStatistics();

@@ -31,7 +31,9 @@ remove_cgroups() {
   lab=${LAB_FOLDER%/*}
   set -- -path "*/${lab##*/}-${LAB_FOLDER##*/}" -o -path "*/${lab##*/}-${LAB_FOLDER##*/}/*" # A kubelet's containers.
   for container in $(names_in docker/containers); do set -- "$@" -o -name "$container"; done
-  for uid in $(names_in node/pods); do set -- "$@" -o -name "pod$uid" -o -path "*/pod$uid/*"; done
+  for uid in $(names_in node/pods) $(names_in disk/var/lib/troupe-machine/node/pods); do
+    set -- "$@" -o -name "pod$uid" -o -path "*/pod$uid/*"
+  done
   find /sys/fs/cgroup -depth -type d \( "$@" \) -exec rmdir {} + 2> /dev/null || :
 }
 

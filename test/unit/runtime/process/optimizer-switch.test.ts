@@ -5,15 +5,15 @@ import { ManualClock } from '../../../harness/stage/manual-clock.js';
 function newProcess() {
   const clock = new ManualClock();
   const changes: boolean[] = [];
-  let busyMs = 0;
-  optimizeWhileBusy({ busyMs: () => busyMs, setRunning: (isRunning) => changes.push(isRunning) }, clock);
-  const work = async (seconds: number, share: number) => {
+  const time = { eventLoopMs: 0, cpuMs: 0 };
+  const check = optimizeWhileBusy({ readWorkTime: () => time, setRunning: (isOn) => changes.push(isOn) }, clock);
+  const work = async (seconds: number, share: number, kind: keyof typeof time = 'eventLoopMs') => {
     for (let second = 0; second < seconds; second++) {
-      busyMs += share * 1_000;
+      time[kind] += share * 1_000;
       await clock.advance(1_000);
     }
   };
-  return { changes, work };
+  return { changes, work, time, check };
 }
 
 test('the optimizer stops after an idle minute, however long the process was busy', async (t) => {
@@ -45,3 +45,18 @@ for (const [share, seconds] of [
     await work(seconds, share);
     t.deepEqual(changes, [false, true]);
   });
+
+test('the work of another thread starts it', async (t) => {
+  const { changes, work } = newProcess();
+  await work(70, 0);
+  await work(2, 1, 'cpuMs');
+  t.deepEqual(changes, [false, true]);
+});
+
+test('a check starts it during work that blocks the timers', async (t) => {
+  const { changes, work, time, check } = newProcess();
+  await work(70, 0);
+  time.cpuMs += 2_000;
+  check();
+  t.deepEqual(changes, [false, true]);
+});
