@@ -129,6 +129,7 @@ async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Pr
   rejectUnknown(names, benchmarks);
   if (shouldWrite) splitPage(resultsPage); // Fails before the run instead of after it.
   const tree = readTreeState(root);
+  const machine = describeMachine();
   const results = new Map<string, readonly Figure[]>();
   for (const name of names.length > 0 ? names : Object.keys(benchmarks).filter((one) => !optional.has(one))) {
     process.stderr.write(`${name} …\n`);
@@ -140,10 +141,10 @@ async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Pr
       results.set(name, [{ name: `the benchmark ${name} failed`, value: '' }]);
       process.exitCode = 1;
     }
+    // An interrupted run keeps the figures that it has.
+    if (shouldWrite) writeResults(resultsPage, { command: commandLine([...results.keys()]), machine, tree, results });
   }
-  const machine = describeMachine();
   process.stdout.write(`\n${tableOf([...results.values()].flat())}\n\n${machine}\n`);
-  if (shouldWrite) writeResults(resultsPage, { command: commandLine(names), machine, tree, results });
 }
 
 function commandLine(names: readonly string[]): string {

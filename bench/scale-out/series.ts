@@ -3,7 +3,7 @@ import { median } from '../harness/distribution.js';
 import { type Figure, perSecond } from '../harness/report.js';
 import { LIMITING_CORES, type Round } from './confined-rounds.js';
 
-export const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
+export const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 export const sizes = (process.env['BENCH_SIZES'] ?? '1,2,4').split(',').map(Number);
 
 /** Medians over the rounds, each compared with the first of the series. */
