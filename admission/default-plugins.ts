@@ -56,6 +56,7 @@ import { WebhookCaller } from './webhooks/webhook-caller.js';
 import type { Contained } from '../runtime/containment/containment.js';
 import { unlessFederated } from './plugins/unless-federated.js';
 import { storedVersionsPlugin } from './plugins/stored-versions.js';
+import { imageRequests } from './plugins/image-requests.js';
 import { sparePods } from './plugins/spare-pods.js';
 
 export interface PluginDependencies extends Contained {
@@ -120,6 +121,7 @@ export function defaultPlugins(
     podResizeValidator(lookup),
     olderAgentCheck(lookup),
     ...sparePods,
+    imageRequests,
     deviceAdminAccess(lookup),
     claimStatusPermissions(authorizer),
     unlessFederated(lookup, unenforcedPolicyWarning(lookup)),

@@ -77,8 +77,8 @@ export class PodReads {
   }
 
   /**
-   * Serves a Secret that the image request of one of the node's pods names, if the node is in a site. Permission to
-   * patch a pod suffices to write a request, so only registry credentials are returned.
+   * Serves a Secret that the image request of one of the node's pods names, if the node is in a site. The pod does
+   * not mount it, so only registry credentials are returned.
    */
   async #pullSecret({ namespace, name }: ConfigRead): Promise<Secret | undefined> {
     const { sites, pods } = this.deps;
