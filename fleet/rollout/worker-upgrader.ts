@@ -3,6 +3,7 @@ import { release } from '../../schemas/release.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
+import { isOlder } from '../versions/version-order.js';
 import { downloadPart, removePackages, storedBytes } from './download-part.js';
 import { installPackage, megabytes } from './install-package.js';
 import { type PackageManifest, type PackagePart, partFile, verifyManifest } from './package-manifest.js';
@@ -146,10 +147,4 @@ export class WorkerUpgrader {
     writeUpgradeState(this.#data, state);
     return state;
   }
-}
-
-/** Compares major, minor and patch numbers. */
-function isOlder(version: string, than: string): boolean {
-  const [own, other] = [version, than].map((text) => text.split('.', 3).map((each) => Number.parseInt(each, 10)));
-  return (own!.map((number, at) => number - other![at]!).find((difference) => difference !== 0) ?? 0) < 0;
 }

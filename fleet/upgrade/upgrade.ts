@@ -3,12 +3,14 @@
  * running.
  */
 import { runsControlPlane } from '../../schemas/fleet/machines.js';
-import { type Release, findFormatMismatch } from '../../schemas/release.js';
+import { type Release, findFormatMismatch, release } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { prepareRestart } from '../maintenance/planned-restart.js';
+import { readUpgradeState } from '../rollout/upgrade-state.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
+import { isOlder } from '../versions/version-order.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
 import { assertSupportsSettings } from '../supervisor/settings-support.js';
 
@@ -29,6 +31,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   const fleet = directory.read();
   const versions = new InstalledVersions(fleet.data);
   const { selection } = versions;
+  if (!isBack) assertKeepsRollout(fleet.data);
   const to = isBack ? selection?.before : versions.installRunningVersion();
   if (to === undefined || selection === undefined)
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
@@ -48,6 +51,17 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   }
   progress.print(
     `${fleet.machine} runs ${to}. Repeat this on each remaining machine, one at a time.\n\`${commandLine('upgrade', ['back'])}\` returns to ${from}, until \`${commandLine('upgrade', ['finish'])}\` switches the cluster to a newer storage format.`,
+  );
+}
+
+/** A rollout leaves a worker's installed command as it was, and that must not take the worker back unasked. */
+export function assertKeepsRollout(data: string): void {
+  const versions = new InstalledVersions(data);
+  const current = versions.selection?.current;
+  if (current === undefined || !isOlder(release.version, versions.releaseOf(current).version)) return;
+  if (readUpgradeState(data).id === 0) return;
+  throw new Error(
+    `no changes were made: this command is version ${release.version}, but a rollout has upgraded the machine to ${current}: install a newer package, or use \`${commandLine('upgrade', ['back'])}\``,
   );
 }
 
