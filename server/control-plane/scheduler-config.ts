@@ -1,12 +1,14 @@
 /** Parses `--scheduler-config`: a KubeSchedulerConfiguration in YAML or JSON. */
 import { readFileSync } from 'node:fs';
 import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
+import { findIgnoredFields } from '../../actors/scheduler/profiles/ignored-fields.js';
 import {
   parseSchedulerConfiguration,
   SchedulerConfigurationError,
 } from '../../actors/scheduler/profiles/scheduler-configuration.js';
 import { defaultRebalancing } from '../../actors/scheduler/rebalancing/rebalance-settings.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
+import { Progress } from '../process/progress.js';
 
 export interface SchedulingOptions {
   readonly schedulerConfig?: string;
@@ -22,10 +24,17 @@ export function loadSchedulerConfiguration({
   return rebalance ? { ...(configuration ?? defaultConfiguration), rebalancing: defaultRebalancing } : configuration;
 }
 
-/** Throws an Error with one line per problem, the first prefixed with the file's name. */
-export function readSchedulerConfig(file: string): SchedulerConfiguration {
+/** Warns of fields without effect. Throws an Error with one line per problem, the first prefixed with the file's name. */
+export function readSchedulerConfig(
+  file: string,
+  progress: Pick<Progress, 'print'> = new Progress(),
+): SchedulerConfiguration {
   try {
-    return parseSchedulerConfiguration(readSettings(readFileSync(file)));
+    const document = readSettings(readFileSync(file));
+    const configuration = parseSchedulerConfiguration(document);
+    const ignored = findIgnoredFields(document);
+    if (ignored.length > 0) progress.print(`Warning: --scheduler-config: Troupe ignores ${ignored.join(', ')}.`);
+    return configuration;
   } catch (error) {
     if (error instanceof SchedulerConfigurationError) {
       const [first = '', ...more] = error.problems;

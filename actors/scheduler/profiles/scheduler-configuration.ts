@@ -3,6 +3,7 @@ import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profi
 import { duplicate, forbidden, invalid, required } from '../../../schemas/meta/field-errors.js';
 import { defaultProfile, type SchedulerConfiguration } from './default-profile.js';
 import { child, type Fields, FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
+import { IGNORED_PROCESS_FIELDS } from './ignored-fields.js';
 import { readPluginConfig } from './plugin-args.js';
 import { defaultScores } from './plugins.js';
 import { enabledAt, type PluginSets, readPluginSets } from './plugin-sets.js';
@@ -11,15 +12,6 @@ const API_VERSION = 'kubescheduler.config.k8s.io/v1';
 const KIND = 'KubeSchedulerConfiguration';
 const PROFILES_MAX = 64;
 
-/** These fields configure the kube-scheduler process rather than scheduling, so they are ignored. */
-const IGNORED_PROCESS_FIELDS = [
-  'parallelism',
-  'leaderElection',
-  'clientConnection',
-  'enableProfiling',
-  'enableContentionProfiling',
-  'delayCacheUntilActive',
-];
 const FIELDS = [
   'apiVersion',
   'kind',

@@ -45,3 +45,18 @@ test('a missing file or invalid YAML gives a one-line error', (t) => {
   const { message } = t.throws(() => readSchedulerConfig(broken));
   t.regex(message, /^--scheduler-config .*c\.yaml: [^\n]+$/);
 });
+
+test('each field without effect is named in a warning', (t) => {
+  const warningsOf = (fields: object) => {
+    const document = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration', ...fields };
+    const printed: string[] = [];
+    readSchedulerConfig(written('d.json', JSON.stringify(document)), { print: (line) => void printed.push(line) });
+    return printed;
+  };
+  const plugins = { preFilter: { disabled: [{ name: 'NodeAffinity' }] }, reserve: {} };
+  const pluginConfig = [{ name: 'VolumeBinding', args: { bindTimeoutSeconds: 60 } }];
+  t.deepEqual(warningsOf({ parallelism: 4, profiles: [{ plugins, pluginConfig }] }), [
+    'Warning: --scheduler-config: Troupe ignores parallelism, profiles[0].plugins.preFilter, profiles[0].pluginConfig[0].args.bindTimeoutSeconds.',
+  ]);
+  t.deepEqual(warningsOf({ podMaxBackoffSeconds: 20, profiles: [{ plugins: null, pluginConfig: null }] }), []);
+});
