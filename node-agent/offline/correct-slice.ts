@@ -21,6 +21,7 @@ export interface SliceContext {
   /** By node name and by machine address. */
   readonly corrections: ReadonlyMap<string, Correction>;
   isHeadless(service: string): boolean;
+  publishesUnready(service: string): boolean;
   isPodAddress(address: string): boolean;
 }
 
@@ -33,7 +34,8 @@ export function withReports(slice: EndpointSliceItem, context: SliceContext): En
     if (answering.includes(address)) return withReadiness(end, true, isHeadless);
     if (own.length === 0 && !(isComplete && context.isPodAddress(address))) return end;
     const isReady = own.some(({ state }) => state === 'ready');
-    return withReadiness(end, isReady, isHeadless && !own.some(({ isSpare }) => isSpare));
+    const isPublished = context.publishesUnready(slice.service) && own.some(({ state }) => state === 'unready');
+    return withReadiness(end, isReady, (isHeadless || isPublished) && !own.some(({ isSpare }) => isSpare));
   });
 }
 
@@ -64,12 +66,11 @@ function mapEnds(
 }
 
 /**
- * The feed does not say which Services set `publishNotReadyAddresses`. An endpoint shows it only while it is ready but
- * not serving. Headless Services often set it so that peers find each other before they are ready, so their endpoints
- * are never withdrawn.
+ * `isKept`: the endpoint stays while its pod is unready, as in a headless Service, through which peers find each other.
+ * One that is ready but not serving stays too, because its Service must set `publishNotReadyAddresses`.
  */
-function withReadiness(end: EndpointItem, isReady: boolean, isHeadless: boolean): EndpointItem {
+function withReadiness(end: EndpointItem, isReady: boolean, isKept: boolean): EndpointItem {
   const { ready, serving = ready, ...rest } = end;
-  if (isReady === serving || (ready && (isHeadless || !serving))) return end;
+  if (isReady === serving || (ready && (isKept || !serving))) return end;
   return { ...rest, ready: isReady && !end.terminating, ...(isReady && end.terminating && { serving: true }) };
 }

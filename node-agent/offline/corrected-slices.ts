@@ -51,6 +51,7 @@ export class CorrectedSlices {
     return {
       corrections: new Map([...byMachine, ...corrections.map((one) => [one.node, one] as const)]),
       isHeadless: (service) => services.items.get(service)?.clusterIPs.length === 0,
+      publishesUnready: (service) => services.items.get(service)?.publishesUnready === true,
       isPodAddress: (address) => isInOwnSite(this.feeds.subscribe(podRangesFeed).items.values(), address),
     };
   }

@@ -41,6 +41,8 @@ export interface ServiceItem {
   readonly internalPolicy?: 'Local';
   readonly externalPolicy?: 'Local';
   readonly healthCheckNodePort?: number;
+  /** `publishNotReadyAddresses`. Hosts up to 0.2.0 do not send it. */
+  readonly publishesUnready?: true;
   /** The node that announces the load balancer IP on the local network (schemas/addresses/balancer-pool.ts). */
   readonly announcer?: string;
   /** The node that announces it while that one does not answer. */
@@ -157,6 +159,7 @@ function serviceItem(spec: ServiceSpec, service: Service): ServiceItem {
     ...(spec.internalTrafficPolicy === 'Local' && { internalPolicy: 'Local' }),
     ...(spec.externalTrafficPolicy === 'Local' && { externalPolicy: 'Local' }),
     ...(spec.healthCheckNodePort && { healthCheckNodePort: spec.healthCheckNodePort }),
+    ...(spec.publishNotReadyAddresses && { publishesUnready: true }),
     ...(balancerIPs.length > 0 && announcer && { announcer, ...(standby && { standby }) }),
   };
 }

@@ -1,14 +1,19 @@
 import test from 'ava';
 import { SubscribedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
 import { LocalEndpoints } from '../../../../node-agent/offline/local-endpoints.js';
-import { endpointSliceFeed } from '../../../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** A node that has lost the node `dead`. `send` replaces one slice of a Service. */
-function afterLoss(view: object = {}) {
+function afterLoss(view: object = {}, spec: object = {}) {
   const clock = new ManualClock();
   const slices = new SubscribedFeed(endpointSliceFeed);
-  const feeds = { subscribe: (feed: never) => (feed === endpointSliceFeed ? slices : new SubscribedFeed(feed)) };
+  const service = serviceFeed.project({ metadata: {}, spec: { clusterIPs: ['10.96.0.9'], ...spec } } as never);
+  const known = new Map<unknown, unknown>([
+    [endpointSliceFeed, slices],
+    [serviceFeed, { items: new Map([['shop/web', service]]) }],
+  ]);
+  const feeds = { subscribe: (feed: never) => known.get(feed) ?? new SubscribedFeed(feed) };
   const local = new LocalEndpoints({ nodeName: 'here', clock, feeds: feeds as never, pods: () => [] });
   local.setNeighbors([{ node: 'dead', machine: '192.168.1.2', isLost: true, report: undefined, ...view }]);
   const send = (key: string, ...ends: object[]) => {
@@ -55,4 +60,14 @@ test('the report of a neighbor that has just returned counts before the feed sho
     send('one', end('10.1.0.2', 'dead', false));
     t.deepEqual(inUse(), hasReturned ? ['10.1.0.2'] : []);
   }
+});
+
+test('a Service with publishNotReadyAddresses keeps a pod that becomes unready, but not one that is down', (t) => {
+  const isUsed = (state: string, publishNotReadyAddresses: boolean) => {
+    const report = { pods: [{ uid: 'web', addresses: ['10.1.0.2'], state }], isDetached: true };
+    const { send, inUse } = afterLoss({ isLost: false, report }, { publishNotReadyAddresses });
+    send('one', end('10.1.0.2', 'dead'), end('10.2.0.2', 'alive'));
+    return inUse().includes('10.1.0.2');
+  };
+  t.deepEqual([isUsed('unready', true), isUsed('unready', false), isUsed('down', true)], [true, false, false]);
 });
