@@ -104,6 +104,9 @@ export function workReportOf(work: Work): WorkReport {
   };
 }
 
+/** The condition of a StatefulSet or DaemonSet at the hub. Its time is that of the last progress. */
+export const ROLLED_OUT = 'RolledOut';
+
 export const isHalt = ({ reason }: { readonly reason?: string | undefined }): boolean => reason === 'RolloutHalted';
 
 /** Whether the reason needs action. An unreachable member is reported by itself. */

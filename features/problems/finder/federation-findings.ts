@@ -6,6 +6,7 @@ import {
   memberProblemOf,
   memberReportOf,
   pendingOf,
+  ROLLED_OUT,
   unmanagedProblemOf,
 } from '../../../schemas/federation/federation-report.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
@@ -14,6 +15,8 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 
 const PLACEMENT_ADVICE = 'Correct the object or its Placement, or what the message names.';
+/** As a Deployment's default progress deadline. */
+const STALL_MS = 10 * MINUTE;
 
 export function findInMember(object: KubeObject): Finding[] {
   const profile = object as ClusterProfile;
@@ -42,7 +45,7 @@ export const withPropagation =
     if (workload.metadata.annotations?.[COPY_OF_ANNOTATION])
       return find(workload).filter(({ reason }) => reason !== 'RolloutStuck');
     const condition = conditionWith(workload, 'Propagated', 'False');
-    if (!condition || !isFailure(condition)) return find(workload);
+    if (!condition || !isFailure(condition)) return [...find(workload), ...findStall(workload)];
     const common = { sinceMs: sinceOf(workload, condition), cause: capitalized(condition.message) };
     if (!isHalt(condition) && condition.reason !== 'RolloutFailed')
       return [...find(workload), { ...common, reason: 'PlacementFailing', graceMs: MINUTE, advice: PLACEMENT_ADVICE }];
@@ -56,6 +59,22 @@ export const withPropagation =
       },
     ];
   };
+
+/** With `OnDelete`, old pods stay on purpose. */
+function findStall(workload: KubeObject): Finding[] {
+  const condition = conditionWith(workload, ROLLED_OUT, 'False');
+  if (!condition || workload['spec'].updateStrategy?.type === 'OnDelete') return [];
+  return [
+    {
+      reason: 'RolloutStuck',
+      sinceMs: sinceOf(workload, condition),
+      graceMs: STALL_MS,
+      cause: `The rollout makes no progress: ${sentence(condition.message)}`,
+      advice: 'Find out why its pods do not become ready, and apply a fix.',
+      command: `kubectl get pods -n ${workload.metadata.namespace}`,
+    },
+  ];
+}
 
 /** Leaves out the kinds that `withPropagation` reports. */
 export function findInPlacement(object: KubeObject): Finding[] {

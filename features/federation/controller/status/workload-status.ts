@@ -1,4 +1,5 @@
 /** The status of a workload at the hub, as `kubectl rollout status`, Helm and Argo CD read it. Pure. */
+import { ROLLED_OUT } from '../../../../schemas/federation/federation-report.js';
 import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
 import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.js';
 import type { Condition, Deployment, Job, KubeObject } from '../../../../schemas/meta/object.js';
@@ -9,6 +10,9 @@ import { countOf } from './member-progress.js';
 import { combineCounts, type Counts, describeRollout, type Rollout, sumOf } from './replica-counts.js';
 
 type Status = Record<string, unknown>;
+
+/** These kinds have no progress deadline, so no member reports that their rollout has failed. */
+const WITHOUT_DEADLINE: readonly string[] = ['statefulsets.apps', 'daemonsets.apps'];
 
 export interface WorkloadReport extends Rollout {
   readonly problems: readonly PlacementProblem[];
@@ -40,8 +44,20 @@ export function workloadStatusOf(type: string, object: KubeObject, report: Workl
   const conditions = [
     ...(type === 'deployments.apps' ? deploymentConditions(object as Deployment, counts, report) : []),
     ...setCondition(earlier && [earlier], propagated, formatTime(nowMs)),
+    ...(WITHOUT_DEADLINE.includes(type) ? [rolledOutCondition(object, report)] : []),
   ];
   return { ...countFields(type, counts, desired, report.ownerStatus), observedGeneration, conditions };
+}
+
+/** Progress shows as a new message. */
+function rolledOutCondition({ status }: KubeObject, report: WorkloadReport): Condition {
+  const earlier = conditionOf<Condition>(status?.conditions, ROLLED_OUT);
+  const next: Condition = report.isComplete
+    ? { type: ROLLED_OUT, status: 'True', reason: 'Complete', message: 'all replicas are available' }
+    : { type: ROLLED_OUT, status: 'False', reason: 'Progressing', message: describeRollout(report) };
+  return earlier && earlier.message === next.message
+    ? earlier
+    : { ...next, lastTransitionTime: formatTime(report.nowMs) };
 }
 
 function daemonCountsOf({ members }: Rollout): Counts {
