@@ -49,6 +49,7 @@ export interface LogSinkStatus {
   readonly rejectedLines?: number;
   readonly gaps?: number;
   readonly lostEvents?: number;
+  readonly heldEvents?: number;
   readonly lastRejection?: string;
   /** The resourceVersion up to which Events have been delivered. */
   readonly eventsResourceVersion?: string;

@@ -10,8 +10,9 @@ import {
 } from '../../../runtime/reconcile/controller.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { LOG_SINK_TYPE, type LogSink } from '../../../schemas/log-sinks/log-sink.js';
+import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import type { ObjectKey } from '../../../schemas/meta/object.js';
+import type { Node, ObjectKey } from '../../../schemas/meta/object.js';
 import type { SinkMonitor } from './sink-monitor.js';
 
 /** A busy sink's status changes all the time, and each change is a write. */
@@ -49,6 +50,7 @@ export class LogSinkController implements Controller {
     const sink = this.sinks.all.get(name);
     if (!monitor || !sink) return done;
     monitor.update(sink);
+    await monitor.checkSilentNodes((node) => isOffline(node, client));
     const snapshot = monitor.snapshot();
     if (!deepEqual(snapshot.applyTo(sink), sink.status))
       await client.updateStatus<LogSink>(LOG_SINK_TYPE, name, monitor.uid, (latest) => snapshot.applyTo(latest));
@@ -67,4 +69,10 @@ export class LogSinkController implements Controller {
     this.#monitors.set(name, monitor);
     return monitor;
   }
+}
+
+/** A deleted node is not offline: its lines will never come. */
+async function isOffline(name: string, client: ResourceClient): Promise<boolean> {
+  const node = (await client.read('nodes', name))?.object as Node | undefined;
+  return node !== undefined && conditionOf(node.status?.conditions, 'Ready')?.status !== 'True';
 }

@@ -70,6 +70,11 @@ export class PendingEvents {
     });
   }
 
+  /** The number of Events that exist only here. */
+  get expiredCount(): number {
+    return this.#expired;
+  }
+
   /** Returns the oldest pending Events, at least one if there are any. */
   take(countMax: number): EventBatch {
     const taken: [string, Pending][] = [];

@@ -7,7 +7,7 @@ import { formatTime } from '../../../schemas/meta/time.js';
 /** Longer than a node's longest pause between attempts, so that a short outage does not count as lag. */
 const LAGGING_MS = 120_000;
 /** A node with a backlog reports at least once a minute. One that is silent for this long is offline or deleted. */
-const FORGET_MS = 300_000;
+const SILENT_MS = 300_000;
 
 const counterNames = ['deliveredLines', 'simplifiedLines', 'rejectedLines', 'gaps', 'lostEvents'] as const;
 type Counters = Record<(typeof counterNames)[number], number>;
@@ -57,8 +57,19 @@ export class SinkHealth {
     this.#lastRejection = result.lastRejection ?? this.#lastRejection;
   }
 
-  recordLostEvent(): void {
-    this.#counters.lostEvents++;
+  recordLostEvents(count: number): void {
+    this.#counters.lostEvents += count;
+  }
+
+  /** The lines of a silent node still wait if it is offline. Its failure may be over, and so no longer counts. */
+  async checkSilentNodes(nowMs: number, isOffline: (node: string) => Promise<boolean>): Promise<void> {
+    for (const [node, sender] of this.#senders) {
+      if (nowMs - sender.reportedMs <= SILENT_MS) continue;
+      const isWaiting = node !== '' && (await isOffline(node));
+      if (this.#senders.get(node) !== sender) continue;
+      if (isWaiting) this.#senders.set(node, { ...sender, reportedMs: nowMs, failure: undefined });
+      else this.#senders.delete(node);
+    }
   }
 
   /** Call when the spec has changed, because earlier failures may no longer apply. */
@@ -68,7 +79,6 @@ export class SinkHealth {
   }
 
   snapshot(nowMs: number, wallMs: number): HealthSnapshot {
-    for (const [node, { reportedMs }] of this.#senders) if (nowMs - reportedMs > FORGET_MS) this.#senders.delete(node);
     const counted = { ...this.#counters };
     const senders = [...this.#senders].sort(([, a], [, b]) => (a.oldestMs ?? nowMs) - (b.oldestMs ?? nowMs));
     const lagMs = nowMs - (senders[0]?.[1].oldestMs ?? nowMs);
@@ -117,7 +127,7 @@ function readyCondition(senders: readonly (readonly [string, Sender])[]): SinkCo
 function caughtUpCondition(lagMs: number, node: string | undefined): SinkCondition {
   const limit = `${LAGGING_MS / 1_000} s`;
   if (lagMs <= LAGGING_MS)
-    return { type: 'CaughtUp', status: 'True', reason: 'CaughtUp', message: `no waiting line is older than ${limit}` };
+    return { type: 'CaughtUp', status: 'True', reason: 'CaughtUp', message: `no reported line is older than ${limit}` };
   const message = `${node ? `lines on node ${node}` : 'Events'} have been waiting for more than ${limit}`;
   return { type: 'CaughtUp', status: 'False', reason: 'Lagging', message };
 }

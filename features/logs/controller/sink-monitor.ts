@@ -39,6 +39,7 @@ export class SinkMonitor {
     private readonly onFirstResult: () => void,
   ) {
     this.uid = sink.metadata.uid;
+    this.#health.recordLostEvents(sink.status?.heldEvents ?? 0);
     this.#unsubscribe = sinks.onReport((report) => {
       if (report.sink === this.uid) this.#health.record(report, clock.monotonic());
     });
@@ -54,6 +55,10 @@ export class SinkMonitor {
     if (!this.#isSending) this.#schedule(0);
   }
 
+  checkSilentNodes(isOffline: (node: string) => Promise<boolean>): Promise<void> {
+    return this.#health.checkSilentNodes(this.clock.monotonic(), isOffline);
+  }
+
   snapshot(): HealthSnapshot {
     const nowMs = this.clock.monotonic();
     if (this.#isSending && nowMs - this.#startedMs > SILENT_MS)
@@ -63,8 +68,11 @@ export class SinkMonitor {
       );
     const snapshot = this.#health.snapshot(nowMs, this.clock.now());
     const position = this.#events?.position;
-    if (position === undefined) return snapshot;
-    return { ...snapshot, applyTo: (sink) => ({ ...snapshot.applyTo(sink), eventsResourceVersion: position }) };
+    const events = {
+      heldEvents: this.#events?.expiredCount ?? 0,
+      ...(position !== undefined && { eventsResourceVersion: position }),
+    };
+    return { ...snapshot, applyTo: (sink) => ({ ...snapshot.applyTo(sink), ...events }) };
   }
 
   stop(): void {
@@ -124,7 +132,7 @@ export class SinkMonitor {
       added: () => {
         if (this.#isIdle) this.#schedule(GATHER_MS);
       },
-      lost: () => this.#health.recordLostEvent(),
+      lost: () => this.#health.recordLostEvents(1),
     });
   }
 }

@@ -25,3 +25,50 @@ test('a sink stops being Ready while a batch has no result, and is Ready again a
   late.resolve(nothingDelivered);
   t.is(await readyAfter(1), 'True');
 });
+
+/** A monitor of a sink whose engine accepts nothing but empty requests. */
+function startMonitor(status: object = {}) {
+  const clock = new ManualClock();
+  const sink = { metadata: { uid: 'a' }, spec: { sources: ['Events'] }, status } as unknown as LogSink;
+  const listeners = { report: (_: object) => {}, events: (_: object[]) => {} };
+  const subscribeTo = (name: keyof typeof listeners) => (listener: never) => {
+    listeners[name] = listener;
+    return () => {};
+  };
+  const send = async ({ streams }: { streams: object[] }) =>
+    streams.length > 0 ? Promise.reject(new Error('down')) : nothingDelivered;
+  const sinks = {
+    onReport: subscribeTo('report'),
+    engineOf: async () => ({ send }),
+    caches: { of: async () => ({ list: () => [], subscribe: subscribeTo('events') }) },
+  };
+  const monitor = new SinkMonitor(sink, sinks as never, clock, () => {});
+  return { clock, monitor, listeners, status: () => monitor.snapshot().applyTo(sink) };
+}
+
+test('a silent node with a backlog keeps a sink lagging for as long as it is offline', async (t) => {
+  const { clock, monitor, listeners, status } = startMonitor();
+  const backlog = { lagMs: 0, batchBytes: 0, remainingBytes: 1_000, gaps: 0 };
+  listeners.report({ sink: 'a', node: 'shop', backlog, result: nothingDelivered });
+  const caughtUpLater = async (isOffline: boolean) => {
+    await clock.advance(400_000);
+    await monitor.checkSilentNodes(async () => isOffline);
+    return status().conditions?.find(({ type }) => type === 'CaughtUp')?.status;
+  };
+  t.deepEqual([await caughtUpLater(true), await caughtUpLater(true)], ['False', 'False']);
+  t.is(await caughtUpLater(false), 'True');
+});
+
+test('the expired Events that a stopped host held count as lost', async (t) => {
+  const first = startMonitor();
+  await first.clock.advance(1);
+  await settle();
+  const object = { metadata: { uid: 'e' } };
+  const entry = { uid: 'e', key: 'default/e', revision: 1, resourceVersion: '1', bytes: Buffer.alloc(9), object };
+  first.listeners.events([
+    { kind: 'added', entry },
+    { kind: 'deleted', entry },
+  ]);
+  t.like(first.status(), { heldEvents: 1, lostEvents: 0 });
+  t.like(startMonitor(first.status()).status(), { heldEvents: 0, lostEvents: 1 });
+});
