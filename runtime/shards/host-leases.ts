@@ -17,17 +17,20 @@ export interface HostLeases {
   listLive(): Promise<readonly string[]>;
 
   /**
-   * Records for `forMs` that this host is cut off from the bus; the store is its only way to inform the other hosts.
+   * Records for `forMs` that this host is cut off, by default from the bus; the store is its only way to inform the other hosts.
    * The host repeats the call while that lasts.
    */
-  markDisconnected(incarnation: string, forMs: number): Promise<void>;
+  markDisconnected(incarnation: string, forMs: number, from?: CutOffFrom): Promise<void>;
 
   /**
-   * Returns the incarnations recorded as cut off from the bus, in no particular order, whether or not they hold a
+   * Returns the incarnations recorded as cut off in that way, in no particular order, whether or not they hold a
    * lease.
    */
-  listDisconnected(): Promise<readonly string[]>;
+  listDisconnected(from?: CutOffFrom): Promise<readonly string[]>;
 }
+
+/** `hosts`: it reaches the bus, but does not hear every other host. */
+export type CutOffFrom = 'bus' | 'hosts';
 
 /**
  * Formats an incarnation as `<host>~<random>`: the host's stable name, by which it is ranked for shards, and a random

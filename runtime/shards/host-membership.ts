@@ -6,7 +6,7 @@
  *
  * A host that is cut off from the bus releases its lease if another host is still connected, because requests to its
  * shards would only time out. If all hosts are cut off, the bus itself is down and moving shards would not help. The
- * same applies to a host that is cut off from one of several store servers.
+ * same applies to a host that is cut off from one of several store servers, or on the losing side of a split bus.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
@@ -18,6 +18,7 @@ import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import { hostOf } from '../snapshots/incarnation.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
+import { BusPartition } from './bus-partition.js';
 import { BusProbe } from './bus-probe.js';
 import { type HostLeases, formatIncarnation } from './host-leases.js';
 import { type LeaseThread, SharedLease } from './shared-lease.js';
@@ -58,6 +59,7 @@ export class HostMembership {
   #leasesLost = 0;
   #storeFailed = false;
   readonly #busProbe: BusProbe;
+  readonly #partition: BusPartition;
   /** The number of consecutive renewals at which the bus was unreachable. */
   #disconnectedRenewals = 0;
   /** The lease was released because the bus is unreachable. A new one is acquired after reconnecting. */
@@ -73,6 +75,7 @@ export class HostMembership {
 
   constructor(private readonly dependencies: HostMembershipDependencies) {
     this.#busProbe = new BusProbe(dependencies.bus, dependencies.clock);
+    this.#partition = new BusPartition(dependencies.host, dependencies.leases, () => this.runningMs());
   }
 
   get host(): string {
@@ -192,6 +195,7 @@ export class HostMembership {
     const atMs = this.dependencies.clock.monotonic();
     this.#announced.set(message.host, { ...message, atMs });
     this.#peers.set(message.host, message);
+    this.#partition.recordHeard(message.host);
     this.seenGeneration = Math.max(this.seenGeneration, message.storeGeneration);
     if (message.isLeaving) this.#seenMs.delete(message.host);
     else this.#seenMs.set(message.host, atMs);
@@ -209,6 +213,7 @@ export class HostMembership {
       if (this.#incarnation !== '') await this.#renew();
       else if (!this.#isWithdrawn || this.#mayRejoin()) await this.#acquireLease();
       this.#recordLeases(await this.dependencies.leases.listLive());
+      await this.#checkPartition();
       await this.#checkConnectivity();
       if (this.#storeFailed) for (const listener of this.#onStoreRecovered) listener();
       this.#storeFailed = false;
@@ -286,7 +291,12 @@ export class HostMembership {
   }
 
   #isCutOff(): boolean {
-    return this.#busProbe.isDisconnected() || this.#unreachableServers().length > 0;
+    return this.#busProbe.isDisconnected() || this.#unreachableServers().length > 0 || this.#partition.isOnLosingSide;
+  }
+
+  async #checkPartition(): Promise<void> {
+    if (this.#busProbe.isDisconnected() || this.isBehind) this.#partition.reset();
+    else await this.#partition.check(this.#incarnation, this.#incarnations);
   }
 
   /** If no other host is left, one that lacks a store server can still serve the types of the others. */
@@ -313,9 +323,10 @@ export class HostMembership {
     const incarnation = this.#incarnation;
     this.#isWithdrawn = true;
     const [server] = this.#unreachableServers();
+    const bus = this.#partition.isOnLosingSide ? 'the other hosts over the bus' : 'the bus';
     this.dependencies.logger.warn(
       { host: this.host },
-      `releasing the host lease because only this host cannot reach ${server ? `store server ${server}` : 'the bus'}`,
+      `releasing the host lease because only this host cannot reach ${server ? `store server ${server}` : bus}`,
     );
     this.#drop();
     await this.dependencies.leases.release(incarnation).catch(() => {}); // If this fails, the lease expires anyway.

@@ -6,7 +6,7 @@
 import { clusterTag, leaseKey } from '../snapshots/redis/redis-keys.js';
 import { type LinkOptions, RedisLink } from '../snapshots/redis/redis-link.js';
 import { redisScript } from '../snapshots/redis/redis-script.js';
-import type { HostLeases } from './host-leases.js';
+import type { CutOffFrom, HostLeases } from './host-leases.js';
 
 export interface RedisHostLeasesOptions extends Omit<LinkOptions, 'scripts' | 'name'> {
   /** The cluster's name in the store. */
@@ -52,15 +52,17 @@ return found
 `,
 );
 
-/** KEYS[1]: the cluster's tag. ARGV: incarnation, TTL (ms). Allowed above maxmemory, because the key expires. */
+/** KEYS[1]: the cluster's tag. ARGV: incarnation, TTL (ms), key prefix. Allowed above maxmemory, because the key expires. */
 const MARK_DISCONNECTED = redisScript(
   'note-deaf',
   'frees',
   `
-redis.call('SET', KEYS[1] .. ':deaf:' .. ARGV[1], '1', 'PX', ARGV[2])
+redis.call('SET', KEYS[1] .. ARGV[3] .. ARGV[1], '1', 'PX', ARGV[2])
 return 0
 `,
 );
+
+const MARK_PREFIXES: Readonly<Record<CutOffFrom, string>> = { bus: ':deaf:', hosts: ':apart:' };
 
 export class RedisHostLeases implements HostLeases {
   /** Twice the longest TTL that this process has asked for; no lease can rightly last longer. */
@@ -118,12 +120,12 @@ export class RedisHostLeases implements HostLeases {
       this.link.call('PEXPIRE', leaseKey(this.cluster, incarnation), this.#leaseMaxMs, 'LT').catch(() => {});
   }
 
-  async markDisconnected(incarnation: string, forMs: number): Promise<void> {
-    await this.link.run(MARK_DISCONNECTED, clusterTag(this.cluster), [incarnation, forMs]);
+  async markDisconnected(incarnation: string, forMs: number, from: CutOffFrom = 'bus'): Promise<void> {
+    await this.link.run(MARK_DISCONNECTED, clusterTag(this.cluster), [incarnation, forMs, MARK_PREFIXES[from]]);
   }
 
-  async listDisconnected(): Promise<readonly string[]> {
-    return this.#listHostsWithKey(':deaf:');
+  async listDisconnected(from: CutOffFrom = 'bus'): Promise<readonly string[]> {
+    return this.#listHostsWithKey(MARK_PREFIXES[from]);
   }
 
   async #listHostsWithKey(prefix: string): Promise<readonly string[]> {

@@ -7,6 +7,7 @@ import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { slotsOf } from '../../runtime/snapshots/slots.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { HostAnnouncements } from './host-announcements.js';
 
 /** Every cluster has this type, and it has few shards. */
 const TYPE = 'namespaces';
@@ -15,15 +16,16 @@ interface GatewayDependencies {
   readonly bus: Bus;
   readonly store: RedisStore;
   readonly caches: ResourceCaches;
+  readonly hosts: HostAnnouncements;
 }
 
-export function gatewayChecks({ bus, store, caches }: GatewayDependencies): readonly HealthCheck[] {
+export function gatewayChecks({ bus, store, caches, hosts }: GatewayDependencies): readonly HealthCheck[] {
   const readyz = ['readyz'] as const;
   return [
     { name: 'etcd', endpoints: readyz, failure: () => (store.connected ? undefined : 'Redis is unavailable') },
     { name: 'bus', endpoints: readyz, failure: () => (bus.isConnected() ? undefined : 'NATS is unavailable') },
     { name: 'store', endpoints: readyz, failure: () => checkStoreReadable(store, caches) },
-    { name: 'hosts', endpoints: readyz, failure: () => checkHostRunning(store) },
+    { name: 'hosts', endpoints: readyz, failure: async () => (await checkHostRunning(store)) ?? hosts.failure },
     ...keyChecks(store),
   ];
 }

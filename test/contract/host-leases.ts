@@ -76,6 +76,8 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
       await leases.acquire('a~1', TTL_MS);
       await leases.acquire('b~1', 3 * TTL_MS);
       t.deepEqual(await leases.listDisconnected(), []);
+      await leases.markDisconnected('b~1', TTL_MS, 'hosts');
+      t.deepEqual([await leases.listDisconnected(), await leases.listDisconnected('hosts')], [[], ['b~1']]);
       await leases.markDisconnected('a~1', 2 * TTL_MS);
       await leases.markDisconnected('b~1', TTL_MS);
       await leases.markDisconnected('b~1', 2 * TTL_MS);

@@ -479,4 +479,18 @@ export const testedMutations: readonly TestedMutation[] = [
     find: '> STEP_MIN_MS',
     replace: '> Infinity',
   },
+  {
+    name: 'a host keeps its shards on the smaller side of a split bus',
+    module: 'runtime/shards/bus-partition.js',
+    test: 'unit/runtime/shards/bus-partition',
+    find: 'own < others.length ||',
+    replace: '',
+  },
+  {
+    name: 'stalled hosts count as the other side of a split bus',
+    module: 'runtime/shards/bus-partition.js',
+    test: 'unit/runtime/shards/bus-partition',
+    find: 'running.includes(host)',
+    replace: 'true',
+  },
 ];

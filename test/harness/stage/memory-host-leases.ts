@@ -3,13 +3,13 @@
  * expires.
  */
 import type { Clock } from '../../../runtime/process/clock.js';
-import type { HostLeases } from '../../../runtime/shards/host-leases.js';
+import type { CutOffFrom, HostLeases } from '../../../runtime/shards/host-leases.js';
 
 export class MemoryHostLeases implements HostLeases {
   /** Expiry times by incarnation. Expired entries are kept, so that an incarnation cannot be reused. */
   readonly #expiresMs = new Map<string, number>();
 
-  readonly #disconnectedUntilMs = new Map<string, number>();
+  readonly #disconnectedUntilMs = { bus: new Map<string, number>(), hosts: new Map<string, number>() };
 
   constructor(private readonly clock: Clock) {}
 
@@ -32,13 +32,15 @@ export class MemoryHostLeases implements HostLeases {
     return [...this.#expiresMs.keys()].filter((incarnation) => this.isAlive(incarnation));
   }
 
-  async markDisconnected(incarnation: string, forMs: number): Promise<void> {
-    this.#disconnectedUntilMs.set(incarnation, this.clock.monotonic() + forMs);
+  async markDisconnected(incarnation: string, forMs: number, from: CutOffFrom = 'bus'): Promise<void> {
+    this.#disconnectedUntilMs[from].set(incarnation, this.clock.monotonic() + forMs);
   }
 
-  async listDisconnected(): Promise<readonly string[]> {
+  async listDisconnected(from: CutOffFrom = 'bus'): Promise<readonly string[]> {
     const nowMs = this.clock.monotonic();
-    return [...this.#disconnectedUntilMs].filter(([, untilMs]) => untilMs > nowMs).map(([incarnation]) => incarnation);
+    return [...this.#disconnectedUntilMs[from]]
+      .filter(([, untilMs]) => untilMs > nowMs)
+      .map(([incarnation]) => incarnation);
   }
 
   isAlive(incarnation: string): boolean {

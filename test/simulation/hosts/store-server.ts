@@ -349,9 +349,9 @@ export class StoreServer {
       renew: (incarnation, ttlMs) => connection.call('renew', () => leases.renew(incarnation, ttlMs)),
       release: (incarnation) => connection.call('end', () => leases.release(incarnation)),
       listLive: () => connection.call('living', () => leases.listLive()),
-      markDisconnected: (incarnation, forMs) =>
-        connection.call('noteDeaf', () => leases.markDisconnected(incarnation, forMs)),
-      listDisconnected: () => connection.call('deaf', () => leases.listDisconnected()),
+      markDisconnected: (incarnation, forMs, from) =>
+        connection.call('noteDeaf', () => leases.markDisconnected(incarnation, forMs, from)),
+      listDisconnected: (from) => connection.call('deaf', () => leases.listDisconnected(from)),
     });
   }
 
