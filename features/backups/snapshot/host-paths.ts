@@ -1,12 +1,19 @@
 /** Finds host paths on the node. The copier resolves each again, because a container can change it at any time. */
 import { lstat, realpath } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
+import { podCgroupParent } from '../../../node-agent/cgroups/cgroup-parent.js';
+import { qosOf } from '../../../node-agent/pod/oom-score.js';
+import { hasReplacedMount } from '../../../node-agent/volumes/replaced-mounts.js';
 import { isWithin, normalizePath } from '../../../schemas/backups/host-paths.js';
 import type { HostPathState, SnapshotRequest } from '../../../schemas/messages/backup-jobs.js';
+import type { Pod } from '../../../schemas/meta/object.js';
 import type { JobContext, JobHandler } from '../node/job-context.js';
 import type { LocalVolume } from './pause-pods.js';
 
 type Volume = SnapshotRequest['volumes'][number];
+
+const REPLACED =
+  'it was replaced while a pod had mounted it, and the pod still writes to the old one: move that back, or copy its data and restart the pod';
 
 /** Troupe's data and a directory target, which no snapshot may contain. */
 function excludedBy({ dataDirectory, hostRoot = '' }: JobContext, target: string): string[] {
@@ -34,7 +41,25 @@ async function inspect(path: string, target: string, context: JobContext): Promi
       return refuse(`${above} is a symbolic link, which backups do not follow: mount the real path`);
     if (isLast && !found.isDirectory() && !found.isFile()) return { kind: 'special' };
   }
-  return { kind: 'present' };
+  return (await isReplacedUnderPod(path, context)) ? refuse(REPLACED) : { kind: 'present' };
+}
+
+async function isReplacedUnderPod(path: string, { agent, hostRoot = '' }: JobContext): Promise<boolean> {
+  for (const { pod, uid } of agent.pods()) {
+    const mountPaths = writableMountsOf(pod, path);
+    const cgroup = mountPaths.length > 0 && podCgroupParent(agent.machine.cgroupDriver, qosOf(pod), uid);
+    if (cgroup && (await hasReplacedMount(cgroup, hostRoot + path, mountPaths))) return true;
+  }
+  return false;
+}
+
+/** Returns the paths at which the pod's containers mount the whole host path. */
+function writableMountsOf({ spec: { containers, volumes = [] } }: Pod, path: string): string[] {
+  const names = volumes.flatMap(({ name, hostPath }) => (hostPath && normalizePath(hostPath.path) === path ? name : []));
+  return containers
+    .flatMap(({ volumeMounts = [] }) => volumeMounts)
+    .filter(({ name, readOnly, subPath, subPathExpr }) => names.includes(name) && !readOnly && !subPath && !subPathExpr)
+    .map(({ mountPath }) => normalizePath(mountPath));
 }
 
 export const inspectHostPaths: JobHandler<'inspectHostPaths'> = async ({ paths, target }, context) => {
