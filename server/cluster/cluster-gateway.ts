@@ -9,6 +9,7 @@ import type { Draft } from '../../runtime/writes/resource-client.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { StoreUnavailableError } from '../../runtime/snapshots/snapshot-store.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
@@ -27,6 +28,7 @@ import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { retryUntilAvailable } from './connections.js';
 import { onCaChange } from './ca-watcher.js';
 import { gatewayChecks } from '../api/health-checks.js';
+import { HostAnnouncements } from '../api/host-announcements.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS } from '../wiring/wiring-ports.js';
 
@@ -66,8 +68,11 @@ export class ClusterGateway {
     await retryUntilAvailable(context, () => assertNoOtherRange6(caches, facts.serviceRange6));
     const ensure = (objects: readonly Draft[]) =>
       retryUntilAvailable(context, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));
-    const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches });
-    const served = await this.api.serve({ ...facts, healthChecks, ensure }, context.cleanups);
+    const hosts = new HostAnnouncements(this.ports.bus, context.clock);
+    context.cleanups.push(() => hosts.stop());
+    const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches, hosts });
+    const ensureAtStart = (objects: readonly Draft[]): Promise<void> => this.#waitUnlessServerDown(ensure(objects));
+    const served = await this.api.serve({ ...facts, healthChecks, ensure: ensureAtStart }, context.cleanups);
     void ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
     const { server, url, port } = served;
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
@@ -84,6 +89,13 @@ export class ClusterGateway {
       kubeconfigPath: maintainCertificates(maintained, context, onCaChange(store, context)),
       notice: openAccessWarning(facts.authorization),
     };
+  }
+
+  /** While an added store server is down, the write goes on in the background, so that the other types are served. */
+  async #waitUnlessServerDown(ensuring: Promise<void>): Promise<void> {
+    const { store, logger } = this.ports;
+    if (!store.unreachableServers?.().length) return ensuring;
+    ensuring.catch(({ message }: Error) => logger.warn({ error: message }, 'failed to create the built-in objects'));
   }
 
   /** Loads the code at the first connection. Returns the function that installs renewed certificates. */
@@ -117,7 +129,7 @@ export class ClusterGateway {
   }
 }
 
-/** Marks 429 and 5xx errors as transient: hosts are starting, or shards are moving. */
+/** Marks 429 and 5xx errors as transient: hosts are starting, shards are moving, or a store server is down. */
 function markTransientIfBusy(error: Error & { code?: number }): never {
-  throw Object.assign(error, { isRetryable: (error.code ?? 0) >= 429 });
+  throw Object.assign(error, { isRetryable: error instanceof StoreUnavailableError || (error.code ?? 0) >= 429 });
 }

@@ -5,6 +5,7 @@ import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { FollowedFile } from '../../runtime/process/followed-file.js';
 import { StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
+import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { BUS_URLS_FILE } from '../process/machine-directories.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { createBusErrorReporter } from './bus-error-reporter.js';
@@ -56,7 +57,7 @@ export function openBus(
 /** The store may become unavailable again during startup. Every startup step is safe to repeat. */
 const isTransient = (error: unknown): boolean =>
   (error as { isRetryable?: boolean }).isRetryable ??
-  (error instanceof StoreUnavailableError || error instanceof UnknownOutcomeError);
+  [StoreUnavailableError, UnknownOutcomeError, ServiceUnavailableError].some((kind) => error instanceof kind);
 
 /** Retries `open` for as long as it fails with a transient error. */
 export async function retryUntilAvailable<T>(

@@ -29,7 +29,7 @@ import { MisplacedOwners } from './misplaced-owners.js';
 /** All types except Events, which neither own nor are owned. */
 const isCollected = ({ type }: KindDefinition): boolean => type !== 'events';
 
-/** Used instead of an object key to signal that a type was added. */
+/** Used instead of an object key to signal that a type has no view yet. */
 const NO_KEY = '';
 const UNCLEAR_MAX = 10_000;
 
@@ -56,11 +56,17 @@ export class GarbageCollector implements Controller {
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
     this.#unsubscribe = this.kinds.onChange((type, before) => this.#redefined(type, before?.stored));
-    await this.#openAll();
+    await this.#openAll().catch((error: unknown) => this.#openLater(error));
   }
 
   stop(): void {
     this.#unsubscribe();
+  }
+
+  /** The types of a store server that is down must not keep the others from being collected. */
+  #openLater(error: unknown): void {
+    if (this.#views.size === 0) throw error;
+    this.#enqueue('', NO_KEY);
   }
 
   /** Opens a view of every known type that has none yet. */

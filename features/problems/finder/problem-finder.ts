@@ -17,6 +17,7 @@ import { findFailingOperators } from './operator-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
+import { StoreServerReports } from './store-server-reports.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
 import { UnknownVolumes } from './unknown-volumes.js';
 import { UnmigratedObjects } from './unmigrated-objects.js';
@@ -52,10 +53,12 @@ export class ProblemFinder {
   readonly #unknownVolumes: UnknownVolumes | undefined;
   readonly #volumeReports: VolumeReports | undefined;
   readonly #unmigrated: UnmigratedObjects;
+  readonly #storeServers: StoreServerReports;
   #parsed = 0;
 
   constructor(private readonly deps: ProblemFinderDependencies) {
     this.#unmigrated = new UnmigratedObjects(deps.caches);
+    this.#storeServers = new StoreServerReports(deps.records);
     this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
     this.#unknownVolumes = deps.bus && new UnknownVolumes(deps.bus, deps.clock);
     this.#volumeReports = deps.bus && new VolumeReports(deps.bus, deps.clock);
@@ -99,11 +102,16 @@ export class ProblemFinder {
     for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
-    reports.push(...(await findFleetFaults(scope, nowMs)));
+    reports.push(...(await this.#findControlPlaneFaults(scope, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );
     return { problems: groupFindings(survey?.explainFullDisks(lasting) ?? lasting), forbidden: [...scope.forbidden] };
+  }
+
+  async #findControlPlaneFaults(scope: ProblemScope, nowMs: number): Promise<Report[]> {
+    const [ofFleet, own] = [await findFleetFaults(scope, nowMs), await this.#storeServers.find(scope, nowMs)];
+    return ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
   }
 
   /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */

@@ -139,3 +139,19 @@ test('an Event explains why an object whose owner is in another namespace is del
     ],
   );
 });
+
+test('a type whose store server is down delays only its own collection', async (t) => {
+  const [stage, collector] = [new Stage(), new GarbageCollector(new KindCatalog(kinds))];
+  const open = stage.views.of.bind(stage.views);
+  stage.views.of = (spec) => (spec.type === 'secrets' ? Promise.reject(new Error('down')) : open(spec));
+  stage.store.put('configmaps', aConfigMap('b', [owner('gone')]));
+  stage.store.put('secrets', { ...aConfigMap('c', [owner('gone')]), kind: 'Secret' });
+  await stage.start(collector);
+  const queued = [...stage.queue];
+  await stage.run(collector);
+  t.deepEqual([names(stage), stage.list('secrets').length, stage.errors.length], [[], 1, 1]);
+  stage.views.of = open;
+  for (const key of queued) stage.queue.add(key); // The runtime retries a key that has failed.
+  await stage.run(collector);
+  t.deepEqual(stage.list('secrets'), []);
+});
