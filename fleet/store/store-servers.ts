@@ -8,6 +8,7 @@ import { settleMove } from '../../runtime/snapshots/servers/settle-move.js';
 import { type AddedServer, HOME, type StoreMap, updateMap } from '../../runtime/snapshots/servers/store-map.js';
 import { SCALE_OUT_FORMAT } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
+import { checkOldAddress } from './old-address.js';
 import { copyUsers } from './server-users.js';
 import type { StoreOptions } from './store-access.js';
 import { type StoreSession, withStoreSession } from './store-session.js';
@@ -45,8 +46,12 @@ export async function addServer(
     // A cluster that was restored from a backup must not overwrite the data of the original, which may still run.
     if (held !== undefined && !session.map.servers.some(({ id }) => id === server.id))
       throw new Error(`${url} holds ${held} of another copy of this cluster: empty it, or specify another server`);
+    const before = session.map.servers.find((each) => each.name === name && each.id === server.id);
+    const isRelocated = before !== undefined && before.url !== url;
+    const doubt = isRelocated ? await checkOldAddress(options, before, server) : undefined;
     await updateMap(home, (map) => withServer(map, server));
-    const note = warning === undefined ? '' : `Warning: ${warning}.\n`;
+    const note = [warning, doubt].map((text) => (text === undefined ? '' : `Warning: ${text}.\n`)).join('');
+    if (isRelocated) return `${note}Changed the address of store server ${name} from ${before.url} to ${url}.\n`;
     return `${note}Store server ${name} is at ${url}. Move a type to it with \`${commandLine('store', ['move', 'events', '--to', name])}\`.\n`;
   });
 }

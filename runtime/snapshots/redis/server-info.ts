@@ -65,7 +65,8 @@ export function checkPrimary({ role, loading, version, isClustered }: ServerInfo
   if (isClustered)
     return 'it runs in Cluster mode, which spreads keys over servers: use a single primary with `cluster-enabled no`';
   if (loading) return 'it is still loading its data';
-  if (role !== 'master') return 'it is a read-only replica: specify the primary, or promote this replica';
+  if (role !== 'master')
+    return 'it is a read-only replica: specify the primary, or promote this replica, but stop the primary first';
   return undefined;
 }
 

@@ -260,3 +260,24 @@ real('a move waits for every process to connect, and users follow the home serve
   t.deepEqual(await asAdmin(second, 'ACL', 'USERS'), ['default', 'test.host', 'troupe.admin', 'troupe.replica']);
   t.notRegex(await listServers(flags), /UsersDiffer/);
 });
+
+real('a server keeps its address while that accepts writes or has newer data', async (t) => {
+  const { second, flags, host } = await startSeveral(t);
+  await owned(host, 'host~1');
+  await moveToServer(TYPE, { ...flags, to: 'second' });
+  const copy = await startRedis(t, { acl: SERVER_USERS });
+  await asAdmin(second, 'CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
+  await asAdmin(copy, 'CONFIG', 'SET', 'masteruser', 'troupe.replica', 'masterauth', 'replica-secret');
+  await asAdmin(copy, 'REPLICAOF', '127.0.0.1', String(second.port));
+  const isCopied = /aof_rewrite_in_progress:0\s+aof_rewrite_scheduled:0.*master_link_status:up/s;
+  await waitFor(async () => isCopied.test((await asAdmin(copy, 'INFO')) as string));
+  await t.throwsAsync(addServer('second', copy.url, flags), { message: /stop the primary first/ });
+
+  await asAdmin(copy, 'REPLICAOF', 'NO', 'ONE');
+  await revisionOf(host, put(await reclaim(host), 'ns/precious', 0));
+  await t.throwsAsync(addServer('second', copy.url, flags), { message: /still accepts writes/ });
+  await asAdmin(second, 'REPLICAOF', '127.0.0.1', '0');
+  await t.throwsAsync(addServer('second', copy.url, flags), { message: /has newer data/ });
+  await second.kill();
+  t.regex(await addServer('second', copy.url, flags), /^Warning: .* not compared.*\nChanged the address of/);
+});
