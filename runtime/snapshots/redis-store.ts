@@ -20,7 +20,7 @@ import { buildIndex, type IndexBuild, IndexReader } from './redis/redis-index.js
 import { BUCKETS, bucketKey, clusterTag, typeTag } from './redis/redis-keys.js';
 import type { LinkEvent, RedisLink } from './redis/redis-link.js';
 import { RedisLinks } from './redis/redis-links.js';
-import { type OpenedRedis, openRedis, type RedisStoreOptions } from './redis/redis-open.js';
+import { type OpenedRedis, openRedis, readSettings, type RedisStoreOptions } from './redis/redis-open.js';
 import { readPages } from './redis/redis-pages.js';
 import {
   decodeAsks,
@@ -37,7 +37,8 @@ import {
 import type { RedisScript } from './redis/redis-script.js';
 import { Replicas } from './redis/replicas.js';
 import { readShardCounts } from './redis/shard-counts.js';
-import type { ServerInfo } from './redis/server-info.js';
+import type { ServerInfo, ServerSettings } from './redis/server-info.js';
+import { SettingsWatch } from './redis/settings-watch.js';
 import {
   type AskRecord,
   type CommitEntry,
@@ -78,6 +79,7 @@ export class RedisStore implements SnapshotStore {
   readonly #replicas: Replicas;
   readonly #shares: LogShares;
   readonly #memory: MemoryWatch;
+  readonly #settings: SettingsWatch;
   /** The types known to be in the cluster's type list on the current server. */
   #listed = new Set<StoreType>();
   #timers: Timer[] = [];
@@ -101,11 +103,15 @@ export class RedisStore implements SnapshotStore {
     this.#replicas = new Replicas(options.durability, this.#links.main, options.clock, options.logger, options.route);
     this.#shares = new LogShares(this.#limits.logBytesMax);
     this.#memory = new MemoryWatch(options.clock, options.logger);
+    this.#settings = new SettingsWatch(options.durability, opened.settings, options.logger);
   }
 
   #start(): void {
     this.onConnection(({ kind }) => {
       if (kind === 'run-id-changed') this.#listed = new Set();
+      // A server may have restarted with other settings.
+      const { info } = this.#links.main;
+      if (kind === 'connected' && info) this.#applyServerInfo(info);
     });
     const { info } = this.#links.main;
     if (info) this.#applyServerInfo(info);
@@ -201,7 +207,7 @@ export class RedisStore implements SnapshotStore {
   /** Returns the write connection. Throws StoreUnavailableError while writes are not possible. */
   async #writer(): Promise<RedisLink> {
     const link = await this.#links.writer();
-    this.#memory.assertWritable();
+    this.#settings.assertWritable();
     this.#replicas.assertWritable();
     return link;
   }
@@ -431,12 +437,14 @@ export class RedisStore implements SnapshotStore {
   async #probe(): Promise<void> {
     const { main, reads } = this.#links;
     const info = main.probe();
+    const settings = readSettings(main, this.#cluster, this.#settings.readable);
     // Probe both connections together, so that both detect a failover at the same time.
     await Promise.all([info, main === reads ? undefined : reads.probe()]);
-    this.#applyServerInfo(await info);
+    this.#applyServerInfo(await info, await settings);
   }
 
-  #applyServerInfo(info: ServerInfo): void {
+  #applyServerInfo(info: ServerInfo, settings?: ServerSettings): void {
+    this.#settings.update(info, settings);
     this.#memory.update(info);
     this.#shares.maxMemoryBytes = info.maxBytes;
   }

@@ -1,7 +1,7 @@
 /** Tracks how close Redis is to maxmemory. Near the limit, only writes that do not grow the data are accepted. */
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
-import { StoreUnavailableError, type StoreType } from '../snapshot-store.js';
+import type { StoreType } from '../snapshot-store.js';
 import type { ServerInfo } from './server-info.js';
 
 /**
@@ -13,7 +13,6 @@ const LOG_EVERY_MS = 10_000;
 
 export class MemoryWatch {
   #isLow = false;
-  #policyProblem: string | undefined;
   readonly #loggedAtMs = new Map<StoreType, number>();
 
   constructor(
@@ -25,13 +24,8 @@ export class MemoryWatch {
     return this.#isLow;
   }
 
-  update({ usedBytes, maxBytes, policy }: ServerInfo): void {
+  update({ usedBytes, maxBytes }: ServerInfo): void {
     this.#isLow = maxBytes > 0 && usedBytes >= maxBytes * LOW_MEMORY_SHARE;
-    const policyProblem =
-      policy === 'noeviction' ? undefined : `its maxmemory-policy is now ${policy}: set \`noeviction\``;
-    if (policyProblem !== undefined && policyProblem !== this.#policyProblem)
-      this.logger.error({ reason: policyProblem }, 'Redis may evict objects');
-    this.#policyProblem = policyProblem;
   }
 
   /**
@@ -39,12 +33,6 @@ export class MemoryWatch {
    */
   markLow(): void {
     this.#isLow = true;
-  }
-
-  /** Throws StoreUnavailableError while the server has an eviction policy that could drop data. */
-  assertWritable(): void {
-    if (this.#policyProblem !== undefined)
-      throw new StoreUnavailableError(`refusing to write to Redis: ${this.#policyProblem}`);
   }
 
   /** Logs that a write was rejected, at most once per type every ten seconds. */

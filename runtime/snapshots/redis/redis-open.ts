@@ -56,6 +56,7 @@ export interface OpenedRedis {
   /** A separate connection, so that commits do not wait behind large reads, nor reads behind replication. */
   readonly reads: RedisLink;
   readonly record: ClusterRecord;
+  readonly settings: ServerSettings;
 }
 
 const READ_SCRIPTS = [PAGE, READ_ASKS, READ_LOG, READ_PAST, READ_OBJECTS, READ_INDEX, COUNT_INDEX];
@@ -103,7 +104,8 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
   try {
     const reads = await open(READ_SCRIPTS, 'reads');
     const info = await reads.probe();
-    const unreadable = checkServer(reads.where, info, await readSettings(reads, cluster), durability);
+    const settings = await readSettings(reads, cluster, [AOF_REPLAY_CHECK, ...SETTINGS]);
+    const unreadable = checkServer(reads.where, info, settings, durability);
     if (unreadable.length > 0) {
       logger.warn(
         { server: reads.where, settings: unreadable },
@@ -115,10 +117,10 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
     const writes = readOnly ? undefined : await open(WRITE_SCRIPTS, 'writes');
     if (options.added) {
       await assertSameCluster(reads, cluster, options.added.id);
-      return { reads, writes, record: { originRunId: options.added.id } };
+      return { reads, writes, settings, record: { originRunId: options.added.id } };
     }
     const record = await readOrCreateClusterRecord(writes ?? reads, cluster, options.slots ?? SLOTS, !readOnly);
-    return { reads, writes, record };
+    return { reads, writes, settings, record };
   } catch (error) {
     for (const link of links) link.close();
     throw error instanceof StoreUnusableError ? error : toUnusableError(error as Error);
@@ -126,17 +128,21 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
 }
 
 /** Reads the server's settings. Hosts need not have permission for CONFIG, so a denied setting is left undefined. */
-async function readSettings(link: RedisLink, cluster: string): Promise<ServerSettings> {
+export async function readSettings(
+  link: RedisLink,
+  cluster: string,
+  names: readonly string[],
+): Promise<ServerSettings> {
   const query = async (name: string, command: string, ...args: readonly string[]) => {
     const answer = await link.call(command, ...args).catch(() => undefined);
     return [name, (Array.isArray(answer) ? answer[1] : answer) as string | undefined] as const;
   };
-  return new Map(
-    await Promise.all([
-      query(AOF_REPLAY_CHECK, 'ACL', 'DRYRUN', 'default', 'HSET', `${clusterTag(cluster)}:cluster`, 'field', 'value'),
-      ...SETTINGS.map((name) => query(name, 'CONFIG', 'GET', name)),
-    ]),
+  const answers = names.map((name) =>
+    name === AOF_REPLAY_CHECK
+      ? query(name, 'ACL', 'DRYRUN', 'default', 'HSET', `${clusterTag(cluster)}:cluster`, 'field', 'value')
+      : query(name, 'CONFIG', 'GET', name),
   );
+  return new Map(await Promise.all(answers));
 }
 
 /** Opening is idempotent, so an unknown outcome counts as retryable too. */

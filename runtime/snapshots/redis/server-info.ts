@@ -15,6 +15,7 @@ export interface ServerInfo {
   /** The server's maxmemory, or 0 if it has no limit. */
   readonly maxBytes: number;
   readonly appendOnly: boolean;
+  readonly isRewritingAof: boolean;
   /**
    * Whether a promoted replica is rewriting its append-only file. If that is its first one, a crash would lose
    * everything.
@@ -38,6 +39,7 @@ export function parseServerInfo(info: string): ServerInfo {
   const before = fields.get('master_replid2') ?? '';
   const promoted = /[1-9a-f]/.test(before) ? `-${before.slice(0, 8)}` : '';
   const goodReplicas = fields.get('min_slaves_good_slaves');
+  const isRewritingAof = fields.get('aof_rewrite_in_progress') === '1' || fields.get('aof_rewrite_scheduled') === '1';
   return {
     runId: (fields.get('run_id') ?? '') + promoted,
     version: fields.get('redis_version') ?? '0',
@@ -48,8 +50,8 @@ export function parseServerInfo(info: string): ServerInfo {
     usedBytes: number('used_memory'),
     maxBytes: number('maxmemory'),
     appendOnly: fields.get('aof_enabled') === '1',
-    isAofPending:
-      promoted !== '' && (fields.get('aof_rewrite_in_progress') === '1' || fields.get('aof_rewrite_scheduled') === '1'),
+    isRewritingAof,
+    isAofPending: promoted !== '' && isRewritingAof,
     goodReplicas: goodReplicas === undefined ? undefined : Number(goodReplicas),
     isValkey: fields.has('valkey_version'),
     hasActiveIoThreads: number('io_threads_active') > 0,
@@ -82,13 +84,7 @@ export const checkInitialAof = ({ isAofPending }: ServerInfo): string | undefine
 /** Settings by name. The value is undefined if this user may not read it; hosts have no permission for CONFIG. */
 export type ServerSettings = ReadonlyMap<string, string | undefined>;
 
-export const SETTINGS = [
-  'maxmemory-policy',
-  'appendonly',
-  'appendfsync',
-  'no-appendfsync-on-rewrite',
-  'min-replicas-to-write',
-] as const;
+export const SETTINGS = ['appendfsync', 'no-appendfsync-on-rewrite', 'min-replicas-to-write'] as const;
 
 /**
  * A pseudo-setting that holds the result of `ACL DRYRUN` for a write by the user `default`. Redis replays its
@@ -109,49 +105,48 @@ export function checkServer(
   const refuse = (reason: string): never => {
     throw new StoreUnusableError(`cannot use ${where} as the store: ${reason}`);
   };
-  const policy = settings.get('maxmemory-policy') ?? info.policy;
-  if (policy !== 'noeviction') {
-    refuse(`its maxmemory-policy ${policy} may evict objects silently: set \`maxmemory-policy noeviction\``);
-  }
-  const replay = settings.get(AOF_REPLAY_CHECK);
-  if (info.appendOnly && replay !== undefined && replay !== 'OK') {
-    refuse(
-      'its `default` user may not write, so its next start would discard the contents of its append-only file: run `ACL SETUSER default off allkeys allchannels +@all`, then `ACL SAVE`',
-    );
-  }
+  const unsafe = findUnsafeSetting(info, settings, durability);
+  if (unsafe !== undefined) refuse(unsafe);
   if (durability.level === 'memory') return [];
-  if (!info.appendOnly) {
-    refuse(
-      `durability ${durability.level} requires the append-only file: set \`appendonly yes\`, or use durability memory`,
-    );
-  }
-  const unreadable: string[] = replay === undefined ? [AOF_REPLAY_CHECK] : [];
-  checkFsync(settings, durability, unreadable, refuse);
+  const needed = [
+    AOF_REPLAY_CHECK,
+    'appendfsync',
+    ...(durability.level === 'fsync' ? ['no-appendfsync-on-rewrite'] : []),
+  ];
+  const unreadable = needed.filter((name) => settings.get(name) === undefined);
   if (durability.level === 'replicated') checkReplicas(info, settings, durability.replicas, unreadable, refuse);
   return unreadable;
 }
 
-function checkFsync(
+/**
+ * Returns the cause and fix of a setting that could lose acknowledged writes. `min-replicas-to-write` is not one of
+ * them: every write waits for its replicas anyway, and a failover turns the setting off for a moment.
+ */
+export function findUnsafeSetting(
+  info: ServerInfo,
   settings: ServerSettings,
   { level }: Durability,
-  unreadable: string[],
-  refuse: (reason: string) => never,
-): void {
+): string | undefined {
+  const { policy } = info;
+  if (policy !== 'noeviction')
+    return `its maxmemory-policy ${policy} may evict objects silently: set \`maxmemory-policy noeviction\``;
+  const replay = settings.get(AOF_REPLAY_CHECK);
+  if (info.appendOnly && replay !== undefined && replay !== 'OK')
+    return 'its `default` user may not write, so its next start would discard the contents of its append-only file: run `ACL SETUSER default off allkeys allchannels +@all`, then `ACL SAVE`';
+  if (level === 'memory') return undefined;
+  if (!info.appendOnly)
+    return `durability ${level} requires the append-only file: set \`appendonly yes\`, or use durability memory`;
+  return level === 'fsync' ? findUnsafeFsync(settings) : undefined;
+}
+
+function findUnsafeFsync(settings: ServerSettings): string | undefined {
   const fsync = settings.get('appendfsync');
-  if (fsync === undefined) unreadable.push('appendfsync');
-  if (level !== 'fsync') return;
-  if (fsync !== undefined && fsync !== 'always') {
-    refuse(
-      `durability fsync requires \`appendfsync always\`, but it is ${fsync}: change it, or use another durability level`,
-    );
-  }
+  if (fsync !== undefined && fsync !== 'always')
+    return `durability fsync requires \`appendfsync always\`, but it is ${fsync}: change it, or use another durability level`;
   const pauses = settings.get('no-appendfsync-on-rewrite');
-  if (pauses === undefined) unreadable.push('no-appendfsync-on-rewrite');
-  else if (pauses !== 'no') {
-    refuse(
-      'it does not flush acknowledged writes while it rewrites its append-only file: set `no-appendfsync-on-rewrite no`',
-    );
-  }
+  if (pauses !== undefined && pauses !== 'no')
+    return 'it does not flush acknowledged writes while it rewrites its append-only file: set `no-appendfsync-on-rewrite no`';
+  return undefined;
 }
 
 function checkReplicas(
