@@ -10,6 +10,7 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Guard } from '../../schemas/messages/resource.js';
 import { encodeCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
+import { DISK_FULL, MEMORY_FULL } from '../snapshots/snapshot-store.js';
 import { STORE_LIMITS } from '../snapshots/store-limits.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';
@@ -91,6 +92,7 @@ export class LiveResourceContext implements ResourceContext {
         write,
         previous: current && { labels: current.labels, fields: current.fields },
         selectables: object && { labels: object.metadata.labels, fields: fieldsOf(this.definition, object) },
+        isTerminating: current !== undefined && Boolean(object?.metadata.deletionTimestamp),
         askId: write.kind === 'check' || !ask.id ? undefined : ask.id,
       },
       object,
@@ -102,7 +104,7 @@ export class LiveResourceContext implements ResourceContext {
       case 'guard-failed':
         throw dependencies.behaviour.guardError(outcome.guard, this);
       case 'full':
-        throw new ServiceUnavailableError('the store is full: delete objects or free disk space', 10);
+        throw new ServiceUnavailableError(outcome.lacksMemory ? MEMORY_FULL : DISK_FULL, 10);
       case 'not-owner':
       case 'generation':
         dependencies.shards.markLost(states.type, slot, token, outcome.kind);

@@ -77,9 +77,9 @@ export class DiskSpace {
     const { freeDiskForCreatesMin, freeDiskForUpdatesMin } = limits;
     if (this.#freeDisk >= Math.max(PLENTY_BYTES, freeDiskForCreatesMin)) return () => false;
     const available = this.#freeDisk + this.#unused;
-    return ({ write, expected }) => {
-      if (write.kind === 'put' && available < (expected === 0 ? freeDiskForCreatesMin : freeDiskForUpdatesMin))
-        return true;
+    return ({ write, expected, isTerminating }) => {
+      const freeDiskMin = expected === 0 ? freeDiskForCreatesMin : freeDiskForUpdatesMin;
+      if (write.kind === 'put' && !isTerminating && available < freeDiskMin) return true;
       if (write.kind === 'check') return false;
       const bytes = ENTRY_BYTES + ('bytes' in write ? write.bytes.byteLength : 0);
       if (bytes > this.#safeBytes) return true;

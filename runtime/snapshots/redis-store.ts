@@ -11,7 +11,7 @@ import { scanHash } from './redis/scan-hash.js';
 import { AskRetention } from './redis/ask-retention.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, HEAD_MARK, TRIM } from './redis/commit-script.js';
 import { LogShares } from './redis/log-shares.js';
-import { MemoryWatch } from './redis/memory-watch.js';
+import { LOW_MEMORY_GROWTH_BYTES_MAX, MemoryWatch } from './redis/memory-watch.js';
 import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './redis/ownership-scripts.js';
 import { OwnerReads } from './redis/owner-reads.js';
 import { READ_ASKS, READ_LOG, READ_PAST } from './redis/read-scripts.js';
@@ -172,7 +172,7 @@ export class RedisStore implements SnapshotStore {
   async #runCommit(type: StoreType, entries: readonly CommitEntry[]): Promise<CommitAnswer | readonly [1]> {
     const { logEntriesMax, logAgeMaxMs, settledAfterMs } = this.#limits;
     const { mixed, args } = encodeBatch(type, entries);
-    const run = (script: RedisScript, tight: boolean) => {
+    const run = (script: RedisScript, growthBytesMax: number) => {
       const bounds = [
         logEntriesMax,
         this.#shares.bytesMax(),
@@ -180,15 +180,15 @@ export class RedisStore implements SnapshotStore {
         this.#askRetention.toScriptArgument(),
         settledAfterMs,
       ];
-      return this.#write(script, this.#tag(type), [tight ? 1 : 0, ...bounds, mixed ? 1 : 0, ...args]);
+      return this.#write(script, this.#tag(type), [growthBytesMax, ...bounds, mixed ? 1 : 0, ...args]);
     };
-    if (this.#memory.isLow) return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
+    if (this.#memory.isExhausted) return (await run(COMMIT_ABOVE_LIMIT, 0)) as CommitAnswer;
     try {
-      return (await run(COMMIT, false)) as CommitAnswer;
+      return (await run(COMMIT, this.#memory.isLow ? LOW_MEMORY_GROWTH_BYTES_MAX : -1)) as CommitAnswer;
     } catch (error) {
       if (!(error as Error).message.startsWith('OOM')) throw error;
-      this.#memory.markLow(); // Redis rejected the script before running it, so it is safe to retry.
-      return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
+      this.#memory.markExhausted(); // Redis rejected the script before running it, so it is safe to retry.
+      return (await run(COMMIT_ABOVE_LIMIT, 0)) as CommitAnswer;
     }
   }
 

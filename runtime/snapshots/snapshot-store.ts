@@ -51,6 +51,8 @@ export interface CommitEntry {
   readonly previous?: Selectables;
   /** The selectables of the written object, so that readers of the log need not parse it. */
   readonly selectables?: Selectables;
+  /** Set for an update of an object that is being deleted. It may use the space that is reserved for deletes. */
+  readonly isTerminating?: boolean;
   /** The request's id, which is recorded to deduplicate retries. */
   readonly askId?: string;
 }
@@ -64,7 +66,10 @@ export type CommitOutcome =
   /** Nothing was written, because the store was restarted, replaced or restored. Call `bumpGeneration` first. */
   | { readonly kind: 'generation' }
   /** Nothing was written, because the store lacks the disk space or memory for this kind of write. */
-  | { readonly kind: 'full' };
+  | { readonly kind: 'full'; readonly lacksMemory?: boolean };
+
+export const DISK_FULL = 'the store is full: delete objects or free disk space';
+export const MEMORY_FULL = 'the store is full: delete objects or increase the maxmemory of Redis';
 
 /**
  * No reply arrived. The commit may have been applied, or may still be applied until the shard is claimed again. It must

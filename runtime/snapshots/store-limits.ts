@@ -23,8 +23,8 @@ export interface StoreLimits {
   /** Creates are rejected below this much free disk space. */
   readonly freeDiskForCreatesMin: number;
   /**
-   * Updates are rejected below this much. It is lower than for creates, because deleting may require updates
-   * (finalizers, grace periods).
+   * Updates are rejected below this much, except those of terminating objects. It is lower than for creates, because
+   * deleting may require updates of other objects.
    */
   readonly freeDiskForUpdatesMin: number;
   /** Startup needs this much, because it writes before any client can delete something. */

@@ -5,7 +5,7 @@
  *
  * KEYS[1] is the type's tag. ARGV:
  * - 1: the run id
- * - 2: 1 if memory is low
+ * - 2: if memory is low, the number of bytes by which an update may grow an object, or else -1
  * - 3 to 5: the log's limits on entries, bytes and age (ms)
  * - 6: how long request ids are kept (ask-retention.ts)
  * - 7: the age (ms) above which an object's previous state is saved when it changes
@@ -15,7 +15,7 @@
  * - then two for each put and delete: its key with its metadata, and its body
  *
  * An entry is [slot, token index, key or '', bucket, expected revision or -1, kind, guards as [name, value or false,
- * …], the members of the index that it adds or removes].
+ * …], the members of the index that it adds or removes, whether the object is terminating].
  *
  * Returns [1] if a different run id is recorded, or else [0, generation, latest revision, log size, outcomes]. An
  * outcome is a revision (0 for a check), ['o'] not owner, ['g', guard index, value found or null] guard failed, ['c',
@@ -33,6 +33,9 @@ export const HEAD = '<Hdd'; // slot, revision, generation
 /** Newer releases append the commit time, in ms, to the head. */
 const HEAD_AND_TIME = `${HEAD}d`;
 const HEAD_BYTES = 18;
+
+/** Room for a deletion timestamp, finalizers, or a pod's final status with its termination messages. */
+const TERMINATING_GROWTH_BYTES_MAX = 65_536;
 
 /**
  * The prefix of the hash field that holds an object's head. The head is separate from the body, so that a check need
@@ -94,7 +97,8 @@ if not known[1] then
   return {0, 0, 0, 0, outcomes}
 end
 if known[1] ~= ARGV[1] then return {1} end
-local tight = ARGV[2] == '1'
+local growthMax = tonumber(ARGV[2])
+local tight = growthMax >= 0
 local gen, rev, first, bytes = tonumber(known[2]), tonumber(known[3]), tonumber(known[4]), tonumber(known[5])
 
 local _, indexSize = indexState(tag, gen, rev)
@@ -139,8 +143,9 @@ local function refusal(entry, size)
   end
   local key, expected = entry[3], entry[5]
   if key ~= '' and expected >= 0 and head(entry) ~= expected then return {'c', head(entry)} end
-  if tight and entry[6] == 'put' and (head(entry) == 0 or size > redis.call('HSTRLEN', tag .. entry[4], key)) then
-    return {'f'}
+  if tight and entry[6] == 'put' then
+    local allowed = entry[9] and ${TERMINATING_GROWTH_BYTES_MAX} or growthMax
+    if head(entry) == 0 or size > redis.call('HSTRLEN', tag .. entry[4], key) + allowed then return {'f'} end
   end
   return false
 end
@@ -228,8 +233,7 @@ return {0, gen, rev, bytes, outcomes}
 export const COMMIT = redisScript('commit', 'writes', BODY);
 
 /**
- * The same script for a server above maxmemory. Call it with the low-memory flag, so that it accepts only writes that
- * do not grow an object.
+ * The same script for a server above maxmemory. Call it with a growth of 0, so that only terminating objects can grow.
  */
 export const COMMIT_ABOVE_LIMIT = redisScript('commit-above-limit', 'frees', BODY);
 

@@ -1,4 +1,4 @@
-/** Tracks how close Redis is to maxmemory. Near the limit, only writes that do not grow the data are accepted. */
+/** Tracks how close Redis is to maxmemory. Near the limit, writes may grow the data only slightly. */
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { StoreType } from '../snapshot-store.js';
@@ -11,8 +11,18 @@ import type { ServerInfo } from './server-info.js';
 const LOW_MEMORY_SHARE = 0.9;
 const LOG_EVERY_MS = 10_000;
 
+/**
+ * How much an update may grow an object while memory is low. Deletions wait for such updates of other objects: a lower
+ * replica count, a Job's status, a volume's phase.
+ */
+export const LOW_MEMORY_GROWTH_BYTES_MAX = 4_096;
+
+export const isLowOnMemory = ({ usedBytes, maxBytes }: ServerInfo): boolean =>
+  maxBytes > 0 && usedBytes >= maxBytes * LOW_MEMORY_SHARE;
+
 export class MemoryWatch {
   #isLow = false;
+  #isExhausted = false;
   readonly #loggedAtMs = new Map<StoreType, number>();
 
   constructor(
@@ -24,14 +34,21 @@ export class MemoryWatch {
     return this.#isLow;
   }
 
-  update({ usedBytes, maxBytes }: ServerInfo): void {
-    this.#isLow = maxBytes > 0 && usedBytes >= maxBytes * LOW_MEMORY_SHARE;
+  /** Whether Redis is above maxmemory, and so runs only the scripts that are allowed there. */
+  get isExhausted(): boolean {
+    return this.#isExhausted;
+  }
+
+  update(info: ServerInfo): void {
+    this.#isLow = isLowOnMemory(info);
+    this.#isExhausted = this.#isLow && info.usedBytes >= info.maxBytes;
   }
 
   /**
-   * Records that Redis rejected a write for lack of memory. Memory counts as low until the next probe shows otherwise.
+   * Records that Redis rejected a write for lack of memory. That holds until the next probe shows otherwise.
    */
-  markLow(): void {
+  markExhausted(): void {
+    this.#isExhausted = true;
     this.#isLow = true;
   }
 

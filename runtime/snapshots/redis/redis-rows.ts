@@ -45,7 +45,7 @@ export function encodeBatch(type: StoreType, entries: readonly CommitEntry[]): E
   let anyAsk = false;
   const asks: EncodedAsk[] = [];
   const rows = entries.map((entry) => {
-    const { slot, key, expected, write, askId, guards } = entry;
+    const { slot, key, expected, write, askId, guards, isTerminating = false } = entry;
     if (write.kind === 'put' || write.kind === 'delete') bodies.push(encodeKeyAndMeta(entry), bufferOf(write.bytes));
     if (write.kind === 'put' && slotOf(type, key as string) !== slot) mixed = true;
     const isAsk = askId !== undefined && key !== undefined;
@@ -54,7 +54,17 @@ export function encodeBatch(type: StoreType, entries: readonly CommitEntry[]): E
     const flat = guards?.flatMap(({ name, value }) => [name, value ?? false]) ?? [];
     const members = changedMembers(type, entry);
     const bucket = key === undefined ? '' : bucketKey(key);
-    return [slot, tokens.indexOf(entry.token), key ?? '', bucket, expected ?? -1, write.kind, flat, members];
+    return [
+      slot,
+      tokens.indexOf(entry.token),
+      key ?? '',
+      bucket,
+      expected ?? -1,
+      write.kind,
+      flat,
+      members,
+      isTerminating,
+    ];
   });
   return { mixed, args: [JSON.stringify([tokens.texts, rows]), anyAsk ? JSON.stringify(asks) : '', ...bodies] };
 }
@@ -105,7 +115,7 @@ export function decodeOutcomes(
     // A check takes no revision and reports the latest one.
     if (typeof outcome === 'number') return { kind: 'committed', storeGeneration, revision: outcome || newest };
     if (outcome[0] === 'c') return { kind: 'conflict', found: outcome[1] };
-    if (outcome[0] === 'f') return { kind: 'full' };
+    if (outcome[0] === 'f') return { kind: 'full', lacksMemory: true };
     const guard = outcome[0] === 'g' ? entries[i]?.guards?.[outcome[1]] : undefined;
     return guard ? { kind: 'guard-failed', guard, found: outcome[2] ?? null } : { kind: 'not-owner' };
   });

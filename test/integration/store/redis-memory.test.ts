@@ -40,47 +40,71 @@ async function fillUp(store: RedisStore, token: OwnerToken, name: string): Promi
   }
 }
 
-real(
-  'from 90 % of maxmemory on, only writes that do not grow are accepted, and a log line names the type',
-  async (t) => {
-    const server = await start(t, { settings: { maxmemory: '24mb' } });
-    const said: unknown[] = [];
-    const logger: Logger = { ...silentLogger, error: (fields, message) => void said.push([fields['type'], message]) };
-    const store = await open(t, server, { logger, limits: { logEntriesMax: 50 } });
-    const token = await owned(store, 'a~1');
-    const revisions = await fillUp(store, token, 'k');
-    t.true(revisions.size > 100, String(revisions.size));
-    t.is(said.length, 1);
-    t.regex(
-      JSON.stringify(said[0]),
-      /"pods".*creates and growing updates of pods are rejected; delete objects, or increase maxmemory/,
-    );
+real('above maxmemory, only writes that do not grow are accepted, and a log line names the type', async (t) => {
+  const server = await start(t, { settings: { maxmemory: '24mb' } });
+  const said: unknown[] = [];
+  const logger: Logger = { ...silentLogger, error: (fields, message) => void said.push([fields['type'], message]) };
+  const store = await open(t, server, { logger, limits: { logEntriesMax: 50 } });
+  const token = await owned(store, 'a~1');
+  const revisions = await fillUp(store, token, 'k');
+  t.true(revisions.size > 100, String(revisions.size));
+  t.is(said.length, 1);
+  t.regex(
+    JSON.stringify(said[0]),
+    /"pods".*creates and growing updates of pods are rejected; delete objects, or increase maxmemory/,
+  );
 
-    // Usage is now far above the limit, so Redis itself rejects every command that could allocate memory.
-    await server.control.config('SET', 'maxmemory', '8mb');
-    await t.throwsAsync(server.control.set('more', 'x'), { message: /OOM/ });
-    const of = (key: string) => revisions.get(key) as number;
-    t.is((await commitOne(store, put(token, 'new', 0))).kind, 'full');
-    t.is((await commitOne(store, put(token, 'k0', of('k0'), 'x'.repeat(20_001)))).kind, 'full');
-    await revisionOf(store, put(token, 'k0', of('k0'), 'smaller'));
-    t.is((await commitOne(store, checkOnly(token, 'k1', of('k1')))).kind, 'committed');
-    t.is((await commitOne(store, marker(token))).kind, 'committed');
-    await store.release(TYPE, [0], 'a~1');
-    const renewed = await owned(store, 'a~2');
-    const mixed = await store.commit(TYPE, [put(renewed, 'new', 0), del(renewed, 'k1', of('k1'))]);
-    t.deepEqual(
-      mixed.map(({ kind }) => kind),
-      ['full', 'committed'],
-    );
-    await store.setGuards(TYPE, new Map([['closed/u', 'yes']]));
-    await owned(store, 'a~2', 0, 'widgets');
+  // Usage is now far above the limit, so Redis itself rejects every command that could allocate memory.
+  await server.control.config('SET', 'maxmemory', '8mb');
+  await t.throwsAsync(server.control.set('more', 'x'), { message: /OOM/ });
+  const of = (key: string) => revisions.get(key) as number;
+  t.is((await commitOne(store, put(token, 'new', 0))).kind, 'full');
+  t.is((await commitOne(store, put(token, 'k0', of('k0'), 'x'.repeat(20_001)))).kind, 'full');
+  await revisionOf(store, put(token, 'k0', of('k0'), 'smaller'));
+  t.is((await commitOne(store, checkOnly(token, 'k1', of('k1')))).kind, 'committed');
+  t.is((await commitOne(store, marker(token))).kind, 'committed');
+  await store.release(TYPE, [0], 'a~1');
+  const renewed = await owned(store, 'a~2');
+  const mixed = await store.commit(TYPE, [put(renewed, 'new', 0), del(renewed, 'k1', of('k1'))]);
+  t.deepEqual(
+    mixed.map(({ kind }) => kind),
+    ['full', 'committed'],
+  );
+  await store.setGuards(TYPE, new Map([['closed/u', 'yes']]));
+  await owned(store, 'a~2', 0, 'widgets');
 
-    await server.control.config('SET', 'maxmemory', '24mb');
-    for (const [key, revision] of [...revisions].slice(2)) await revisionOf(store, del(renewed, key, revision));
-    await waitFor(async () => (await commitOne(store, put(renewed, 'new', 0))).kind === 'committed');
-    t.is((await loadAll(store)).length, 2);
-  },
-);
+  await server.control.config('SET', 'maxmemory', '24mb');
+  for (const [key, revision] of [...revisions].slice(2)) await revisionOf(store, del(renewed, key, revision));
+  await waitFor(async () => (await commitOne(store, put(renewed, 'new', 0))).kind === 'committed');
+  t.is((await loadAll(store)).length, 2);
+});
+
+real('a full Redis accepts small updates until maxmemory, and those of terminating objects beyond it', async (t) => {
+  const server = await start(t, {});
+  const store = await open(t, server);
+  const token = await owned(store, 'a~1');
+  await server.control.set('ballast', 'x'.repeat(30_000_000));
+  let revision = await revisionOf(store, put(token, 'a', 0));
+  const resize = async (bytes: number, isTerminating: boolean): Promise<string> => {
+    const outcome = await commitOne(store, { ...put(token, 'a', revision, 'x'.repeat(bytes)), isTerminating });
+    if (outcome.kind === 'committed') revision = outcome.revision;
+    return outcome.kind;
+  };
+  let creates = 0;
+  await waitFor(async () => {
+    const { usedBytes } = await (await store.reader()).probe();
+    await server.control.config('SET', 'maxmemory', Math.round(usedBytes / 0.95));
+    return (await commitOne(store, put(token, `new${creates++}`, 0))).kind === 'full';
+  });
+  t.is(await resize(100, false), 'committed');
+  t.is(await resize(10_000, false), 'full');
+  t.is(await resize(10_000, true), 'committed');
+
+  await server.control.config('SET', 'maxmemory', '8mb');
+  t.is(await resize(10_001, false), 'full');
+  t.is(await resize(20_000, true), 'committed');
+  t.is(await resize(200_000, true), 'full');
+});
 
 real('all logs together hold at most a quarter of maxmemory', async (t) => {
   const server = await start(t, { settings: { maxmemory: '32mb' } });

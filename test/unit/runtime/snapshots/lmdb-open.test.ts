@@ -182,8 +182,9 @@ test('as disk space runs low, creates are rejected first, then updates, but dele
   const fuller = await open(folder, 'three', { limits: { ...limits, freeDiskForUpdatesMin: free } });
   const last = (await fuller.claim(TYPE, [0], 'three')).get(0) ?? t.fail();
   t.deepEqual(await commitOne(fuller, put(last, 'a', 3)), { kind: 'full' });
-  const entry = { ...put(last, 'a', 3), write: { kind: 'delete' as const, bytes: Buffer.from('a') } };
-  t.is(await revisionOf(fuller, entry), 4);
+  t.is(await revisionOf(fuller, { ...put(last, 'a', 3), isTerminating: true }), 4);
+  const entry = { ...put(last, 'a', 4), write: { kind: 'delete' as const, bytes: Buffer.from('a') } };
+  t.is(await revisionOf(fuller, entry), 5);
   await fuller.close();
 });
 
