@@ -12,6 +12,8 @@ export interface HealthCheck {
   readonly endpoints: readonly ('livez' | 'readyz')[];
   /** Returns a short reason, or undefined if the check passes. */
   failure(): string | undefined | Promise<string | undefined>;
+  /** Problems that all gateways share, so that failing the check would not help. They are shown to anonymous clients. */
+  warnings?(): readonly string[];
 }
 
 const endpoints = ['healthz', 'livez', 'readyz'] as const;
@@ -55,7 +57,8 @@ export class HealthChecks {
     const isHealthy = results.every(({ failure }) => failure === undefined);
     if (isHealthy && !query.has('verbose')) return textResponse(200, 'ok');
     const unknown = [...excluded].filter((wanted) => !this.#checks.some((check) => check.name === wanted)).sort();
-    const lines = [...results.map((result) => lineOf(result)), ...unknownLines(unknown)];
+    const warnings = selected.flatMap((check) => check.warnings?.() ?? []).map((warning) => `warn: ${warning}`);
+    const lines = [...results.map((result) => lineOf(result)), ...warnings, ...unknownLines(unknown)];
     const verdict = isHealthy ? `${endpoint} check passed` : `${endpoint} check failed`;
     return textResponse(isHealthy ? 200 : 500, `${[...lines, verdict].join('\n')}\n`);
   }

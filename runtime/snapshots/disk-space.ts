@@ -62,6 +62,11 @@ export class DiskSpace {
     this.#measure();
   }
 
+  /** Measures the space again, unless that was done within the last second. */
+  refresh(): void {
+    if (this.clock.monotonic() - this.#checkedMs >= CHECK_EVERY_MS) this.#measure();
+  }
+
   /** Whether space is so low that creates are rejected. */
   isLow({ freeDiskForCreatesMin }: StoreLimits): boolean {
     return this.#freeDisk + this.#unused < freeDiskForCreatesMin;
@@ -72,8 +77,7 @@ export class DiskSpace {
    * accepts, so call it exactly once per entry.
    */
   createSpaceCheck(limits: StoreLimits): SpaceCheck {
-    const nowMs = this.clock.monotonic();
-    if (nowMs - this.#checkedMs >= CHECK_EVERY_MS) this.#measure();
+    this.refresh();
     const { freeDiskForCreatesMin, freeDiskForUpdatesMin } = limits;
     if (this.#freeDisk >= Math.max(PLENTY_BYTES, freeDiskForCreatesMin)) return () => false;
     const available = this.#freeDisk + this.#unused;

@@ -15,6 +15,7 @@ import {
   type AskRecord,
   type CommitEntry,
   type CommitOutcome,
+  DISK_FULL,
   type GenerationRecord,
   type LogRead,
   type Newest,
@@ -196,6 +197,12 @@ export class LmdbStore implements SnapshotStore {
   #writeAndWait(fill: () => (() => void) | void): Promise<void> {
     if (this.#closed) return Promise.reject(new UnknownOutcomeError('the store is closed'));
     return new Promise((resolve, reject) => this.#write(() => fill() ?? (() => {}), resolve, reject));
+  }
+
+  writeWarnings(): readonly string[] {
+    if (this.#closed) return [];
+    this.#space.refresh();
+    return this.#space.isLow(this.#limits) ? [DISK_FULL] : [];
   }
 
   #trim(types: Iterable<StoreType>): void {

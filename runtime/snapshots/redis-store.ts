@@ -46,6 +46,7 @@ import {
   formatToken,
   type GenerationRecord,
   type LogRead,
+  MEMORY_FULL,
   type Newest,
   type OwnerToken,
   type PastRead,
@@ -67,6 +68,7 @@ const LOG_READ_BYTES_MAX = 4 * 1_048_576;
 const ASK_BATCHES_PER_READ = 128;
 const PROBE_EVERY_MS = 1_000;
 const SWEEP_EVERY_MS = 30_000;
+const UNSAFE_SETTING = 'the store rejects writes because a Redis setting is unsafe: see the log';
 
 export class RedisStore implements SnapshotStore {
   readonly #cluster: string;
@@ -130,6 +132,10 @@ export class RedisStore implements SnapshotStore {
    */
   onConnection(listener: (event: LinkEvent) => void): () => void {
     return this.#links.main.listen(listener);
+  }
+
+  writeWarnings(): readonly string[] {
+    return [...(this.#memory.isLow ? [MEMORY_FULL] : []), ...(this.#settings.isUnsafe ? [UNSAFE_SETTING] : [])];
   }
 
   /** Returns the read connection, for operations beyond the store port. Throws StoreUnavailableError. */

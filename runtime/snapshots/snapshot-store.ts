@@ -306,6 +306,12 @@ export interface SnapshotStore {
    */
   kmsError?(): string | undefined;
 
+  /**
+   * Returns why the store rejects some writes although it can be read, one line for each cause. The lines have no
+   * details, because anonymous clients see them.
+   */
+  writeWarnings?(): readonly string[];
+
   /** Returns the servers that hold types but that this process cannot reach. Absent if there can be only one server. */
   unreachableServers?(): readonly string[];
 

@@ -24,7 +24,12 @@ export function gatewayChecks({ bus, store, caches, hosts }: GatewayDependencies
   return [
     { name: 'etcd', endpoints: readyz, failure: () => (store.connected ? undefined : 'Redis is unavailable') },
     { name: 'bus', endpoints: readyz, failure: () => (bus.isConnected() ? undefined : 'NATS is unavailable') },
-    { name: 'store', endpoints: readyz, failure: () => checkStoreReadable(store, caches) },
+    {
+      name: 'store',
+      endpoints: readyz,
+      failure: () => checkStoreReadable(store, caches),
+      warnings: () => store.writeWarnings(),
+    },
     { name: 'hosts', endpoints: readyz, failure: async () => (await checkHostRunning(store)) ?? hosts.failure },
     ...keyChecks(store),
   ];
@@ -39,7 +44,8 @@ export function embeddedChecks(caches: ResourceCaches, store: SnapshotStore): re
     await (await caches.of(TYPE)).fresh();
     return undefined;
   };
-  return [{ name: 'etcd', endpoints: ['readyz'], failure: read }, ...keyChecks(store)];
+  const warnings = (): readonly string[] => store.writeWarnings?.() ?? [];
+  return [{ name: 'etcd', endpoints: ['readyz'], failure: read, warnings }, ...keyChecks(store)];
 }
 
 /** Named as in Kubernetes. A readiness check only: a restart would not help, since startup needs the KMS too. */

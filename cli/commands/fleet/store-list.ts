@@ -2,6 +2,8 @@
 import { hasSameUsers } from '../../../fleet/store/server-users.js';
 import type { StoreOptions } from '../../../fleet/store/store-access.js';
 import { type StoreSession, withStoreSession } from '../../../fleet/store/store-session.js';
+import { isLowOnMemory } from '../../../runtime/snapshots/redis/memory-watch.js';
+import type { ServerInfo } from '../../../runtime/snapshots/redis/server-info.js';
 import { HOME } from '../../../runtime/snapshots/servers/store-map.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
@@ -9,7 +11,7 @@ import { columnsOf } from '../../output/table.js';
 interface ServerStatus {
   readonly name: string;
   readonly url: string;
-  readonly status: 'Ready' | 'UsersDiffer' | 'Unavailable';
+  readonly status: 'Ready' | 'Full' | 'NotDurable' | 'UsersDiffer' | 'Unavailable';
   readonly message?: string;
   readonly usedBytes?: number;
   /** The types that were moved to the server. */
@@ -44,11 +46,24 @@ async function readStatus({ home, map, server }: StoreSession, name: string, url
   const types = map.types.flatMap(([type, holder]) => (holder === name ? type : [])).sort();
   try {
     const link = await server(name).store.reader();
-    const facts = { name, url, types, usedBytes: (await link.probe()).usedBytes };
+    const info = await link.probe();
+    const facts = { name, url, types, usedBytes: info.usedBytes };
+    const problem = findWriteProblem(info);
+    if (problem) return { ...facts, ...problem };
     if (await hasSameUsers(await home.store.reader(), link, home.cluster)) return { ...facts, status: 'Ready' };
     const message = `its users differ from the home server's: run \`${commandLine('store', ['sync'])}\``;
     return { ...facts, status: 'UsersDiffer', message };
   } catch (error) {
     return { name, url, types, status: 'Unavailable', message: (error as Error).message };
   }
+}
+
+function findWriteProblem(info: ServerInfo): Pick<ServerStatus, 'status' | 'message'> | undefined {
+  if (!info.appendOnly) {
+    const message =
+      'it has no append-only file, so only hosts with --durability memory write to it: set `appendonly yes`';
+    return { status: 'NotDurable', message };
+  }
+  if (!isLowOnMemory(info)) return undefined;
+  return { status: 'Full', message: 'it has used 90 % of its maxmemory: delete objects, or increase maxmemory' };
 }

@@ -23,6 +23,10 @@ export class SettingsWatch {
     return [...this.#settings.keys()];
   }
 
+  get isUnsafe(): boolean {
+    return this.#problem !== undefined;
+  }
+
   /** A setting that is missing from `read`, or could not be read, keeps its last value. */
   update(info: ServerInfo, read: ServerSettings = new Map()): void {
     this.#settings = new Map([...this.#settings].map(([name, last]) => [name, read.get(name) ?? last]));

@@ -58,6 +58,12 @@ export class MapFollower {
     return [...new Set(this.#assigned.values())].filter((name) => !this.#connections.get(name)?.server?.isConnected);
   }
 
+  /** The servers that hold types, and that this process has opened. */
+  get inUse(): readonly StoreServer[] {
+    const added = [...new Set(this.#assigned.values())].flatMap((name) => this.#connections.get(name)?.server ?? []);
+    return [this.dependencies.home, ...added];
+  }
+
   nameOf(type: StoreType): string {
     return this.#assigned.get(type) ?? HOME;
   }

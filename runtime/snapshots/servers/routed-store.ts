@@ -107,6 +107,10 @@ export class RoutedStore implements SnapshotStore {
     await bumpOnServers(this.servers, await this.newest(types), seenGeneration);
   }
 
+  writeWarnings(): readonly string[] {
+    return [...new Set(this.servers.inUse.flatMap(({ store }) => store.writeWarnings?.() ?? []))];
+  }
+
   unreachableServers(): readonly string[] {
     return this.servers.unreachable;
   }

@@ -281,3 +281,21 @@ real('a server keeps its address while that accepts writes or has newer data', a
   await second.kill();
   t.regex(await addServer('second', copy.url, flags), /^Warning: .* not compared.*\nChanged the address of/);
 });
+
+real('an added server that is full or not durable shows in the list and in the warnings of a gateway', async (t) => {
+  const { home, second, flags, host } = await startSeveral(t);
+  await owned(host, 'host~1');
+  await moveToServer(TYPE, { ...flags, to: 'second' });
+  const token = await reclaim(host);
+  const gateway = await openAs(t, home, 'gateway');
+  t.deepEqual(gateway.writeWarnings(), []);
+
+  await asAdmin(second, 'CONFIG', 'SET', 'maxmemory', '100kb');
+  t.regex(await listServers(flags), /second .* Full /);
+  await waitFor(() => /the store is full/.test(gateway.writeWarnings().join()));
+
+  await asAdmin(second, 'CONFIG', 'SET', 'maxmemory', '0', 'appendonly', 'no');
+  t.regex(await listServers(flags), /second .* NotDurable /);
+  await waitFor(() => [gateway, host].every((store) => /setting is unsafe/.test(store.writeWarnings().join())));
+  await t.throwsAsync(commitOne(host, put(token, 'ns/a', 0)), { message: /set `appendonly yes`/ });
+});

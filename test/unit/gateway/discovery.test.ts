@@ -37,6 +37,14 @@ test('health endpoints report each check, excluded checks and unknown check name
     t.true(told.includes(line), line);
 });
 
+test('a warning is shown in the verbose output, and does not fail the check', async (t) => {
+  const store = { name: 'store', endpoints: ['readyz'] as const, failure: () => undefined, warnings: () => ['full'] };
+  const checks = new HealthChecks([store], new HealthResults(1_000));
+  const { status, ...answer } = await checks.answer('readyz', undefined, new Query('verbose'));
+  t.is(status, 200);
+  t.regex(Buffer.from((answer as { body: Uint8Array }).body).toString(), /\nwarn: full\nreadyz check passed\n$/);
+});
+
 test('health checks have the same paths and names as in Kubernetes', async (t) => {
   const { controlPlane } = await startStage();
   const core = new GatewayCore(gatewayOptions(controlPlane));

@@ -177,6 +177,7 @@ test('as disk space runs low, creates are rejected first, then updates, but dele
   const store = await open(folder, 'two', { limits });
   const token = (await store.claim(TYPE, [0], 'two')).get(0) ?? t.fail();
   t.deepEqual(await commitOne(store, put(token, 'b', 0)), { kind: 'full' });
+  t.regex(store.writeWarnings().join(), /the store is full/);
   t.is(await revisionOf(store, put(token, 'a', 2)), 3);
   await store.close();
   const fuller = await open(folder, 'three', { limits: { ...limits, freeDiskForUpdatesMin: free } });
