@@ -11,6 +11,7 @@ import { waitForProcesses } from './connected-processes.js';
 import { copyUsers } from './server-users.js';
 import type { StoreOptions } from './store-access.js';
 import { type StoreSession, withStoreSession } from './store-session.js';
+import { findType } from './type-name.js';
 
 const POLL_MS = 500;
 
@@ -58,15 +59,12 @@ async function endEarlierMove({ home, map, server }: StoreSession, clock: Clock)
   }
 }
 
-/** Accepts a plural resource name, with its group where that is ambiguous. */
 function resolveType(name: string, types: readonly string[]): string {
-  const matches = types.includes(name) ? [name] : [...new Set(types)].filter((type) => type.startsWith(`${name}.`));
-  const [type] = matches;
+  const type = findType(name, types);
   if (type === undefined)
     throw new Error(
       `the store has no type ${JSON.stringify(name)}: use a plural name from \`kubectl api-resources -o name\``,
     );
-  if (matches.length > 1) throw new Error(`${name} is ambiguous: use one of ${matches.sort().join(', ')}`);
   if (!isMovable(type))
     throw new Error(`${type} must stay on the home server, with the types that it must be consistent with`);
   return type;

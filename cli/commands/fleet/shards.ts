@@ -1,5 +1,6 @@
 /** `troupe shards`: lists and sets shard counts. The hosts apply a new count themselves (runtime/shards/resharding.ts). */
 import { type StoreOptions, storeAccess, withFormat } from '../../../fleet/store/store-access.js';
+import { findType } from '../../../fleet/store/type-name.js';
 import {
   byNameFlag,
   CONTROLLERS,
@@ -33,7 +34,7 @@ export async function listShards(options: StoreOptions & { readonly output?: str
 }
 
 export async function setShards(
-  name: string,
+  given: string,
   text: string,
   options: StoreOptions & { readonly by?: DividedBy },
 ): Promise<string> {
@@ -46,7 +47,10 @@ export async function setShards(
       throw new Error(
         `shard counts are fixed in storage format ${format}: run \`${commandLine('upgrade', ['finish'])}\` first`,
       );
-    const before = (await readCounts(store)).find((known) => known.name === name);
+    const all = await readCounts(store);
+    const names = all.map((known) => known.name);
+    const name = findType(given, names) ?? given;
+    const before = all.find((known) => known.name === name);
     if (!before)
       throw new Error(`the cluster has no type ${JSON.stringify(name)}: \`${commandLine('shards')}\` lists the names`);
     const { by = before.by } = options;
