@@ -7,7 +7,7 @@ import { NotServedHereError } from '../../bus/bus.js';
 import { InternalError, RequestEntityTooLargeError, ServiceUnavailableError } from '../../schemas/errors.js';
 import { attemptGuard } from '../../schemas/helm/helm-attempt.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import type { Guard } from '../../schemas/messages/resource.js';
+import type { Guard, WriteTarget } from '../../schemas/messages/resource.js';
 import { encodeCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { DISK_FULL, MEMORY_FULL } from '../snapshots/snapshot-store.js';
@@ -80,7 +80,7 @@ export class LiveResourceContext implements ResourceContext {
     const reason = write.kind === 'check' ? undefined : dependencies.store.writeBlocker?.(states.type);
     if (reason !== undefined) throw new InternalError(reason);
     if (write.kind !== 'check') current?.pin?.();
-    const attempt = (ask.message as { attempt?: string } | undefined)?.attempt;
+    const { attempt, target } = (ask.message ?? {}) as { attempt?: string; target?: WriteTarget };
     const { outcome, entry } = await dependencies.commits.commit(
       states,
       {
@@ -93,6 +93,7 @@ export class LiveResourceContext implements ResourceContext {
         previous: current && { labels: current.labels, fields: current.fields },
         selectables: object && { labels: object.metadata.labels, fields: fieldsOf(this.definition, object) },
         isTerminating: current !== undefined && Boolean(object?.metadata.deletionTimestamp),
+        isStatus: target === 'status',
         askId: write.kind === 'check' || !ask.id ? undefined : ask.id,
       },
       object,

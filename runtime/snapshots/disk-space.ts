@@ -14,6 +14,7 @@ const CHECK_EVERY_MS = 1_000;
 /** Frequent enough for a growing store, and late enough not to delay startup. */
 const RESERVE_EVERY_MS = 5_000;
 const RESERVED_BYTES = 64 * MiB;
+const ONLY_FOR_DELETES_BYTES = 12 * MiB;
 /**
  * Nothing is preallocated above this much free space. It cannot fill up between two checks, and spawning `fallocate`
  * blocks a large process for 10 ms or more.
@@ -81,9 +82,10 @@ export class DiskSpace {
     const { freeDiskForCreatesMin, freeDiskForUpdatesMin } = limits;
     if (this.#freeDisk >= Math.max(PLENTY_BYTES, freeDiskForCreatesMin)) return () => false;
     const available = this.#freeDisk + this.#unused;
-    return ({ write, expected, isTerminating }) => {
+    return ({ write, expected, isTerminating, isStatus }) => {
       const freeDiskMin = expected === 0 ? freeDiskForCreatesMin : freeDiskForUpdatesMin;
-      if (write.kind === 'put' && !isTerminating && available < freeDiskMin) return true;
+      const mayUseReserve = isTerminating || (isStatus && this.#safeBytes > ONLY_FOR_DELETES_BYTES);
+      if (write.kind === 'put' && !mayUseReserve && available < freeDiskMin) return true;
       if (write.kind === 'check') return false;
       const bytes = ENTRY_BYTES + ('bytes' in write ? write.bytes.byteLength : 0);
       if (bytes > this.#safeBytes) return true;

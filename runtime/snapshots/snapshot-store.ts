@@ -53,6 +53,8 @@ export interface CommitEntry {
   readonly selectables?: Selectables;
   /** Set for an update of an object that is being deleted. It may use the space that is reserved for deletes. */
   readonly isTerminating?: boolean;
+  /** Set for a write of a status, which may use most of that space. Otherwise it would stay green while a disk is full. */
+  readonly isStatus?: boolean;
   /** The request's id, which is recorded to deduplicate retries. */
   readonly askId?: string;
 }

@@ -9,6 +9,7 @@ export const problemReasons = {
   ControlPlaneDegraded: ['ControlPlaneDegraded', 'critical'],
   ControlPlaneHealthUnknown: ['ControlPlaneHealthUnknown', 'warning'],
   StoreServerDown: ['StoreServerDown', 'critical'],
+  StoreRejectsWrites: ['StoreRejectsWrites', 'critical'],
   DuplicateMachine: ['DuplicateMachine', 'critical'],
   NodeNotReady: ['KubeNodeNotReady', 'critical'],
   NodePressure: ['KubeNodePressure', 'critical'],

@@ -10,6 +10,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   ControlPlaneDegraded: 'Control plane degraded',
   ControlPlaneHealthUnknown: 'Health unknown',
   StoreServerDown: 'Store server down',
+  StoreRejectsWrites: 'Store rejects writes',
   DuplicateMachine: 'Duplicate machine',
   NodeNotReady: 'Node not ready',
   NodePressure: 'Node under pressure',

@@ -102,15 +102,16 @@ export class ProblemFinder {
     for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
-    reports.push(...(await this.#findControlPlaneFaults(scope, nowMs)));
+    reports.push(...(await this.#findControlPlaneFaults(scope, nowMs)), ...this.#storeServers.findRejections(nowMs));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );
     return { problems: groupFindings(survey?.explainFullDisks(lasting) ?? lasting), forbidden: [...scope.forbidden] };
   }
 
+  /** A fleet's supervisors report a store server with more detail. */
   async #findControlPlaneFaults(scope: ProblemScope, nowMs: number): Promise<Report[]> {
-    const [ofFleet, own] = [await findFleetFaults(scope, nowMs), await this.#storeServers.find(scope, nowMs)];
+    const [ofFleet, own] = [await findFleetFaults(scope, nowMs), await this.#storeServers.findUnreachable(scope, nowMs)];
     return ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
   }
 

@@ -184,8 +184,9 @@ test('as disk space runs low, creates are rejected first, then updates, but dele
   const last = (await fuller.claim(TYPE, [0], 'three')).get(0) ?? t.fail();
   t.deepEqual(await commitOne(fuller, put(last, 'a', 3)), { kind: 'full' });
   t.is(await revisionOf(fuller, { ...put(last, 'a', 3), isTerminating: true }), 4);
-  const entry = { ...put(last, 'a', 4), write: { kind: 'delete' as const, bytes: Buffer.from('a') } };
-  t.is(await revisionOf(fuller, entry), 5);
+  t.is(await revisionOf(fuller, { ...put(last, 'a', 4), isStatus: true }), 5);
+  const entry = { ...put(last, 'a', 5), write: { kind: 'delete' as const, bytes: Buffer.from('a') } };
+  t.is(await revisionOf(fuller, entry), 6);
   await fuller.close();
 });
 
