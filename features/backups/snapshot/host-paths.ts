@@ -55,7 +55,9 @@ async function isReplacedUnderPod(path: string, { agent, hostRoot = '' }: JobCon
 
 /** Returns the paths at which the pod's containers mount the whole host path. */
 function writableMountsOf({ spec: { containers, volumes = [] } }: Pod, path: string): string[] {
-  const names = volumes.flatMap(({ name, hostPath }) => (hostPath && normalizePath(hostPath.path) === path ? name : []));
+  const names = volumes.flatMap(({ name, hostPath }) =>
+    hostPath && normalizePath(hostPath.path) === path ? name : [],
+  );
   return containers
     .flatMap(({ volumeMounts = [] }) => volumeMounts)
     .filter(({ name, readOnly, subPath, subPathExpr }) => names.includes(name) && !readOnly && !subPath && !subPathExpr)

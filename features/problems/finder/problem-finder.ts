@@ -111,7 +111,10 @@ export class ProblemFinder {
 
   /** A fleet's supervisors report a store server with more detail. */
   async #findControlPlaneFaults(scope: ProblemScope, nowMs: number): Promise<Report[]> {
-    const [ofFleet, own] = [await findFleetFaults(scope, nowMs), await this.#storeServers.findUnreachable(scope, nowMs)];
+    const [ofFleet, own] = [
+      await findFleetFaults(scope, nowMs),
+      await this.#storeServers.findUnreachable(scope, nowMs),
+    ];
     return ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
   }
 
