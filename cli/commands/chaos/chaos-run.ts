@@ -18,7 +18,7 @@ import { ClusterObserver } from './cluster-observer.js';
 import type { DownNodes } from './down-nodes.js';
 import { affectsNodes, NodeReturns } from './node-returns.js';
 import { type FaultTargets, injectAction } from './inject-action.js';
-import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
+import { actionsOf, buildSchedule, describeShortenedStep, phaseEndMs, type Plan, type ScheduledFault } from './plan.js';
 import type { RunTimeline } from './record/run-timeline.js';
 import { type Check, type FaultRecord, judgeExperiment, type RunReport } from './report.js';
 import { type Probe, SteadyStateMonitor } from './steady-state/monitor.js';
@@ -59,6 +59,8 @@ export class ChaosRun {
   readonly #awaitedNodes = new Map<number, string>();
   readonly #nodeReturns: NodeReturns;
   #pausedUntilMs = 0;
+  /** The end of the fault phase, which late steps postpone. */
+  #endMs: number;
   /** Undefined before the fault phase. */
   #startedMs: number | undefined;
 
@@ -70,6 +72,7 @@ export class ChaosRun {
   ) {
     const { admin, client, probes } = deps;
     const { writesPerSecond } = plan;
+    this.#endMs = plan.forMs;
     this.#random = new SeededRandom(seed);
     this.#nodeReturns = new NodeReturns(admin, () => performance.now());
     this.#stop = AbortSignal.any([interrupt, this.#failure.signal]);
@@ -95,6 +98,8 @@ export class ChaosRun {
     const whole = durationText(Math.round(plan.forMs / 1_000) * 1_000);
     const faults = `${schedule.length} ${schedule.length === 1 ? 'fault' : 'faults'} in ${whole}`;
     deps.print(`Chaos in cluster ${deps.admin.cluster}, seed ${seed}: ${faults}. Press Ctrl-C to stop.`);
+    const shortened = describeShortenedStep(plan);
+    if (shortened !== undefined) deps.print(`Warning: ${shortened}.`);
     await this.#observer?.start();
     if (this.#monitor) deps.print('Checking the steady state.');
     const notSteady = await this.#monitor?.begin(plan.recoveryMs, this.interrupt);
@@ -127,8 +132,9 @@ export class ChaosRun {
       await this.deps.outage.ended();
       if (this.#stop.aborted) return;
       await this.#inject(planned);
+      this.#endMs = Math.max(this.#endMs, phaseEndMs(this.plan, planned, this.#sinceStart()));
     }
-    await this.#waitUntil(this.plan.forMs);
+    await this.#waitUntil(this.#endMs);
   }
 
   async #inject({ action, isStep }: ScheduledFault): Promise<void> {
@@ -225,7 +231,7 @@ export class ChaosRun {
   }
 
   async #report(lastedMs: number, notSteadyBefore?: string): Promise<RunReport> {
-    const endedEarly = this.interrupt.aborted || (this.#failure.signal.aborted && lastedMs < this.plan.forMs);
+    const endedEarly = this.interrupt.aborted || (this.#failure.signal.aborted && lastedMs < this.#endMs);
     const steadyState = await this.#monitor?.stop();
     const whyNoLoad = this.plan.writesPerSecond > 0 ? 'without --kubeconfig' : 'the plan has no load';
     const observed = await this.#observer?.finish(lastedMs, steadyState ? undefined : whyNoLoad);

@@ -4,7 +4,7 @@
  * `steadyState` is an experiment: it tests the user's application.
  */
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
-import { type Action, actionDurationMs, targetsPods } from './actions.js';
+import { type Action, actionDurationMs, actionText, targetsPods } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { parseAction } from './parse-action.js';
 import { duration, list, number, readMapping, readNamespace, text, within } from './plan-fields.js';
@@ -67,11 +67,13 @@ export function parsePlan(file: Uint8Array | string): Plan {
   const stepsMs = steps.reduce((sum, { afterMs }) => sum + afterMs, 0);
   if (plan['for'] === undefined && rates.length > 0)
     throw new ChaosError('a plan with rates needs a duration, e.g. for: 2m');
-  const waitsForFaults = steps.some(({ action }) => action.kind === 'pod' || action.kind === 'outage');
+  const waitsForFaults = steps.some(({ action }) => endsWithRun(action));
   const faultsMs = steadyState || waitsForFaults ? lastFaultEndMs(steps) : stepsMs;
   const defaultMs = faultsMs + (steadyState ? observeMs : 0);
   const forMs = plan['for'] === undefined ? defaultMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);
+  const shortened = describeShortenedStep({ steps, forMs });
+  if (steadyState && shortened !== undefined) throw new ChaosError(shortened);
   if (plan['name'] !== undefined && !steadyState) throw new ChaosError('name applies only to a plan with steadyState');
   if (plan['namespace'] !== undefined && !steadyState && !actionsOf({ steps, rates }).some(targetsPods))
     throw new ChaosError('namespace applies only to a plan that has steadyState or faults in pods');
@@ -95,6 +97,26 @@ export function parsePlan(file: Uint8Array | string): Plan {
 
 export const actionsOf = ({ steps, rates }: Pick<Plan, 'steps' | 'rates'>): Action[] =>
   [...steps, ...rates].map(({ action }) => action);
+
+/** A kill has no duration, and nothing ends a pause early. */
+const endsWithRun = ({ kind }: Action): boolean => kind !== 'kill' && kind !== 'pause';
+
+/** Names the first step whose fault the plan's `for` would end early, with the fix. */
+export function describeShortenedStep({ steps, forMs }: Pick<Plan, 'steps' | 'forMs'>): string | undefined {
+  let atMs = 0;
+  for (const { afterMs, action } of steps) {
+    atMs += afterMs;
+    if (endsWithRun(action) && atMs + actionDurationMs(action) > forMs)
+      return `the plan's for (${forMs / 1_000} s) ends "${actionText(action)}" early: set it to at least ${lastFaultEndMs(steps) / 1_000}s, or shorten --for`;
+  }
+  return undefined;
+}
+
+/** Returns the earliest end of the fault phase that gives a late step its planned duration and time of observation. */
+export function phaseEndMs({ forMs }: Plan, { atMs, action, isStep }: ScheduledFault, injectedAtMs: number): number {
+  if (!isStep) return forMs;
+  return Math.max(forMs, injectedAtMs + Math.min(actionDurationMs(action) + observeMs, forMs - atMs));
+}
 
 function lastFaultEndMs(steps: readonly Step[]): number {
   let atMs = 0;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { actionText } from '../../../../../cli/commands/chaos/actions.js';
-import { parsePlan, buildSchedule } from '../../../../../cli/commands/chaos/plan.js';
+import { parsePlan, buildSchedule, describeShortenedStep, phaseEndMs } from '../../../../../cli/commands/chaos/plan.js';
 import { SeededRandom } from '../../../../../server/process/seeded-random.js';
 import { root } from '../../../../harness/source-rules.js';
 
@@ -72,6 +72,27 @@ test('the number of scheduled faults is capped', (t) => {
   t.is(schedule.length, 1_000);
 });
 
+test('a late step postpones the end of the run, unless the plan has time to spare', (t) => {
+  const endMs = (head: string, injectedAtMs: number): number => {
+    const plan = parsePlan(`${head}steadyState: [{ ready: a/b }]\nsteps: [{ after: 1s, do: isolate pod a --for 15s }]`);
+    return phaseEndMs(plan, buildSchedule(plan, new SeededRandom(1))[0]!, injectedAtMs);
+  };
+  t.is(endMs('', 1_000), 21_000);
+  t.is(endMs('', 30_000), 50_000);
+  t.is(endMs('for: 16s\n', 30_000), 45_000);
+  t.is(endMs('for: 1m\n', 30_000), 60_000);
+});
+
+test('a plan without a steady state waits for its message faults, or reports that its duration ends one', (t) => {
+  const steps = 'steps: [{ after: 1s, do: drop heads --for 20s }]';
+  t.is(parsePlan(steps).forMs, 21_000);
+  t.is(describeShortenedStep(parsePlan(steps)), undefined);
+  t.regex(
+    describeShortenedStep(parsePlan(`for: 20s\n${steps}`))!,
+    /ends "drop heads .*" early: set it to at least 21s/,
+  );
+});
+
 const refusals: readonly [string, RegExp][] = [
   ['steps: []', /the plan is empty/],
   [
@@ -87,6 +108,7 @@ const refusals: readonly [string, RegExp][] = [
   ['steps: [{ after: 1s }]', /do is missing/],
   ['rates: [{ every: 5s, do: kill host h1 }]', /a plan with rates needs a duration/],
   ['for: 5s\nsteps: [{ after: 6s, do: kill host h1 }]', /the steps take longer/],
+  ['for: 2s\nsteadyState: [{ ready: a/b }]\nsteps: [{ do: isolate pod a --for 60s }]', /ends "isolate .*" early/],
   ['for: 3000m\nsteps: [{ do: kill host h1 }]', /for must be at most 60 minutes/],
   ['load: { writesPerSecond: "20" }\nsteps: [{ do: kill host h1 }]', /writesPerSecond must be a number without quotes/],
   ['for: [', /the plan is not valid YAML/],
