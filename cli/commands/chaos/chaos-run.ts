@@ -18,6 +18,7 @@ import { ClusterObserver } from './cluster-observer.js';
 import type { DownNodes } from './down-nodes.js';
 import { affectsNodes, NodeReturns } from './node-returns.js';
 import { type FaultTargets, injectAction } from './inject-action.js';
+import { OwnFaults } from './own-faults.js';
 import { actionsOf, buildSchedule, describeShortenedStep, phaseEndMs, type Plan, type ScheduledFault } from './plan.js';
 import type { RunTimeline } from './record/run-timeline.js';
 import { type Check, type FaultRecord, judgeExperiment, type RunReport } from './report.js';
@@ -54,7 +55,7 @@ export class ChaosRun {
   readonly #recovering = new Map<number, number>();
   /** Undefined if the plan's faults work in any cluster. */
   #status: FaultStatus | undefined;
-  #hasFaultsToClear = false;
+  readonly #ownFaults: OwnFaults;
   /** The nodes and sites that must return before these faults count as recovered, by the faults' indexes. */
   readonly #awaitedNodes = new Map<number, string>();
   readonly #nodeReturns: NodeReturns;
@@ -75,6 +76,9 @@ export class ChaosRun {
     this.#endMs = plan.forMs;
     this.#random = new SeededRandom(seed);
     this.#nodeReturns = new NodeReturns(admin, () => performance.now());
+    this.#ownFaults = new OwnFaults(admin, new SystemClock(), (fault) =>
+      this.#failFault('the faults lasted', `"${actionText(fault)}" ended early, as after \`troupe chaos calm\``),
+    );
     this.#stop = AbortSignal.any([interrupt, this.#failure.signal]);
     const namespace = `chaos-${process.pid.toString(36)}-${seed.toString(36)}`;
     const load = client && writesPerSecond > 0 ? { client, namespace, writesPerSecond } : undefined;
@@ -139,7 +143,6 @@ export class ChaosRun {
 
   async #inject({ action, isStep }: ScheduledFault): Promise<void> {
     const [atMs, text, isBus] = [this.#sinceStart(), actionText(action), action.kind === 'bus'];
-    this.#hasFaultsToClear ||= isBus || action.kind === 'outage'; // Even a failed request may have had an effect.
     try {
       const { target, name, messages } = await this.#send(action);
       this.#expectEffects(action, target, name);
@@ -164,9 +167,11 @@ export class ChaosRun {
   }
 
   #send(action: Action): Promise<FaultResult> {
-    return injectAction(action, this.deps, this.#random, (why) =>
-      this.#failPodFault(`"${actionText(action)}" may not have lasted as planned: ${why}`),
-    );
+    const send = (): Promise<FaultResult> =>
+      injectAction(action, this.deps, this.#random, (why) =>
+        this.#failPodFault(`"${actionText(action)}" may not have lasted as planned: ${why}`),
+      );
+    return action.kind === 'bus' || action.kind === 'outage' ? this.#ownFaults.inject(action, send) : send();
   }
 
   /** Tells the checks what the fault itself causes. */
@@ -183,7 +188,11 @@ export class ChaosRun {
   }
 
   #failPodFault(detail: string): void {
-    this.#injectionFailures.push({ name: 'the pods had their faults', verdict: 'broken', detail });
+    this.#failFault('the pods had their faults', detail);
+  }
+
+  #failFault(name: string, detail: string): void {
+    this.#injectionFailures.push({ name, verdict: 'broken', detail });
     this.#fail(detail);
   }
 
@@ -202,20 +211,13 @@ export class ChaosRun {
 
   /** Ends the timed faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
   async #recover(): Promise<void> {
-    const { admin, podFaults, outage, downNodes, print } = this.deps;
+    const { podFaults, outage, print } = this.deps;
     await outage.ended();
-    if (this.#hasFaultsToClear || podFaults?.isActive) {
-      print('Stopping all faults.');
-      if (this.#hasFaultsToClear)
-        await outage
-          .retry(() => admin.clear())
-          .then(() => downNodes.reconnectAll())
-          .catch((error: Error) =>
-            print(`failed to stop some faults, which will expire on their own: ${error.message}`),
-          );
-      await podFaults?.endAll();
-      for (const [index, fromMs] of this.#recovering) this.#recovering.set(index, Math.min(fromMs, performance.now()));
-    }
+    if (this.#ownFaults.leftMs > 0 || podFaults?.isActive) print("Stopping the run's faults.");
+    // The cluster's own faults end first, because they may keep requests from reaching a pod's node.
+    await this.#endClusterFaults();
+    await podFaults?.endAll();
+    await this.#awaitClusterFaults();
     const asleepMs = this.#pausedUntilMs - this.#sinceStart();
     if (asleepMs > 0) {
       print(`Waiting ${Math.ceil(asleepMs / 1_000)} s for paused processes to resume.`);
@@ -228,6 +230,27 @@ export class ChaosRun {
     const notSteady = await this.#monitor?.finish(endMs - performance.now());
     if (notSteady !== undefined) this.#fail(`the steady state did not return: ${notSteady}`);
     this.#markRecovered();
+  }
+
+  async #endClusterFaults(): Promise<void> {
+    if (this.#ownFaults.leftMs === 0) return;
+    await this.deps.outage
+      .retry(() => this.#ownFaults.end())
+      .catch((error: Error) =>
+        this.deps.print(`failed to stop some faults, which will expire on their own: ${error.message}`),
+      );
+  }
+
+  /** Recovery counts from the actual end of each timed fault. */
+  async #awaitClusterFaults(): Promise<void> {
+    const { leftMs } = this.#ownFaults;
+    if (leftMs > 0) {
+      this.deps.print(`Waiting ${Math.ceil(leftMs / 1_000)} s for the run's faults to expire.`);
+      while (this.#ownFaults.leftMs > 0) await pause(pollMs);
+    }
+    this.deps.downNodes.reconnectAll();
+    for (const [index, fromMs] of this.#recovering)
+      if (fromMs > performance.now() + effectMs) this.#recovering.set(index, performance.now());
   }
 
   async #report(lastedMs: number, notSteadyBefore?: string): Promise<RunReport> {
