@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from './fleet-directory.js';
-import { runningCluster } from '../../server/process/run-file.js';
+import { visibleCluster } from '../../server/process/run-file.js';
 import { troupeProcesses } from '../../server/lifecycle/running-clusters.js';
 
 export interface RunningFleet {
@@ -27,10 +27,10 @@ export function runningFleets(defaultFile: string, processes = '/proc'): Running
       const directory = new FleetDirectory(valueOf('--fleet') ?? defaultFile);
       const fleet = directory.read();
       const own = path.join(fleet.data, 'machine');
-      const [pid, run] = [Number(path.basename(entry)), runningCluster(own)];
+      const [pid, run] = [Number(path.basename(entry)), visibleCluster(own)];
       if (process.getuid?.() === 0 && run?.pid !== pid) return [];
       const since = statSync(run ? path.join(own, 'run.json') : entry).mtime;
-      const runtime = run?.runtime || runningCluster(path.join(fleet.data, 'node'))?.runtime || valueOf('--runtime');
+      const runtime = run?.runtime || visibleCluster(path.join(fleet.data, 'node'))?.runtime || valueOf('--runtime');
       return [{ directory, fleet, pid, runtime: runtime ?? '', since }];
     } catch {
       return []; // The process has exited, or it runs in a container with its own file system.

@@ -4,7 +4,7 @@
  */
 import { openSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { type RunFile, runningCluster } from '../process/run-file.js';
+import { type RunFile, visibleCluster } from '../process/run-file.js';
 import { tryReadDirectory } from '../../runtime/process/try-read.js';
 
 export interface RunningCluster {
@@ -23,7 +23,7 @@ export function runningClusters(processes = '/proc', likely: readonly string[] =
     pids.length === 0 ? likely : pids.flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))),
   );
   return [...directories].toSorted().flatMap((directory) => {
-    const run = runningCluster(directory);
+    const run = visibleCluster(directory);
     return run ? [{ directory, run, since: statSync(path.join(directory, 'run.json')).mtime }] : [];
   });
 }
@@ -85,7 +85,7 @@ function openDataDirectories(entry: string): string[] {
     }
   });
   const pid = Number(path.basename(entry));
-  return files.filter((file) => runningCluster(file)?.pid === pid);
+  return files.filter((file) => visibleCluster(file)?.pid === pid);
 }
 
 /** Returns the data directory of a `troupe up` command line, or undefined for any other command. */

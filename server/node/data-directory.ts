@@ -17,6 +17,7 @@ import { DELETED, withPrefix } from '../../node-agent/volumes/directory-names.js
 import { HOLDS_FILE } from '../../node-agent/volumes/held-host-paths.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
+import { assertReadable } from '../process/assert-readable.js';
 import { displayPath } from '../process/command-line.js';
 import { distributedDirectory } from '../distributed/layout.js';
 import { containerRecordFile } from './container/container-record.js';
@@ -128,6 +129,12 @@ export function assertWritable(directory: string): void {
       `no write permission for data directory ${displayPath(directory)}: run as its owner, or choose another directory with --data`,
     );
   }
+}
+
+/** Like `assertWritable`, and also throws if the last start was another user's, whose settings are private. */
+export function assertStartable(directory: string): void {
+  assertWritable(directory);
+  for (const name of [LAST_START_FILE, ...markerFiles]) assertReadable(path.join(directory, name));
 }
 
 /** Whether `troupe up` keeps a cluster's objects there, in LMDB or in its own Redis. */

@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { DataPathReport } from '../../networking/services/data-path.js';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { ForegroundClock, pollUntil } from '../../runtime/process/clock.js';
-import { runningCluster } from '../process/run-file.js';
+import { visibleCluster } from '../process/run-file.js';
 import { tryReadJson } from '../../runtime/process/try-read.js';
 
 export const dataPathFile = 'data-path.json';
@@ -31,7 +31,7 @@ export const writeDataPathState = (dataDirectory: string, state: DataPathState):
 /** Returns undefined unless the file belongs to the running agent. */
 function readState(dataDirectory: string): DataPathState | undefined {
   const state = tryReadJson<DataPathState>(path.join(dataDirectory, dataPathFile));
-  return state?.pid !== undefined && state.pid === runningCluster(dataDirectory)?.pid ? state : undefined;
+  return state?.pid !== undefined && state.pid === visibleCluster(dataDirectory)?.pid ? state : undefined;
 }
 
 /** Waits for a result. Returns undefined if the running agent does not test its data path, or has exited. */

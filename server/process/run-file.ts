@@ -8,6 +8,7 @@ import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { runProgramSync } from '../../runtime/programs/run-program.js';
 import { tryReadJson } from '../../runtime/process/try-read.js';
+import { assertReadable } from './assert-readable.js';
 import { isOtherDirectory } from './other-directory.js';
 
 export interface RunFile {
@@ -47,8 +48,14 @@ export function removeRunFile(dataDirectory: string): void {
   rmSync(runFileIn(dataDirectory), { force: true });
 }
 
-/** Returns the run file of a data directory if its process is still alive. */
+/** Returns the run file of a data directory if its process is still alive. Throws if this user may not read it. */
 export function runningCluster(dataDirectory: string): RunFile | undefined {
+  assertReadable(runFileIn(dataDirectory));
+  return visibleCluster(dataDirectory);
+}
+
+/** Like `runningCluster`, but never throws. Undefined therefore does not mean that the cluster is stopped. */
+export function visibleCluster(dataDirectory: string): RunFile | undefined {
   const run = tryReadJson<RunFile>(runFileIn(dataDirectory));
   if (run === undefined || isCopied(run, dataDirectory)) return undefined;
   const started = startTicksOf(run.pid);

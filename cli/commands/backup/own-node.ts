@@ -7,7 +7,7 @@ import { claimedVolumes } from '../../../node-agent/volumes/volume-directories.j
 import { nodesOf } from '../../../schemas/fleet/machine-record.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { machineName } from '../../../server/node/machine.js';
-import { runningCluster } from '../../../server/process/run-file.js';
+import { visibleCluster } from '../../../server/process/run-file.js';
 
 const loadInspection = () => import('../../../server/node/container/inspect-node.js');
 
@@ -16,14 +16,14 @@ export async function findOwnNodeName({ data, fleet }: LocalCluster): Promise<st
     const directory = new FleetDirectory(fleet);
     return nodesOf(directory.readMachines().find(({ name }) => name === directory.read().machine)!)[0]!;
   }
-  if (runningCluster(data)?.runtime === 'simulated') return 'node-1';
+  if (visibleCluster(data)?.runtime === 'simulated') return 'node-1';
   const container = readContainerRecord(data);
   return machineName(container && (await (await loadInspection()).findEngineName(container)));
 }
 
 /** The names of the volumes' directories. `data` is the node's data directory. */
 export async function listOwnVolumes(data: string): Promise<string[]> {
-  const container = runningCluster(data)?.runtime === 'simulated' ? undefined : readContainerRecord(data);
+  const container = visibleCluster(data)?.runtime === 'simulated' ? undefined : readContainerRecord(data);
   if (container) return (await loadInspection()).listVolumeDirectories(container, data);
   const root = path.join(data, claimedVolumes);
   return existsSync(root) ? readdirSync(root) : [];

@@ -17,7 +17,7 @@ import { displayPath } from '../../../server/process/command-line.js';
 import { readLastStart } from '../../../server/process/last-start.js';
 import { Progress } from '../../../server/process/progress.js';
 import { isInteractive } from '../../../server/process/prompt.js';
-import { runningCluster } from '../../../server/process/run-file.js';
+import { visibleCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { troupeVersion } from '../../../server/process/version.js';
 import { parseFlagValues, pickFlags } from '../up/flag-values.js';
@@ -57,7 +57,7 @@ export function copyCluster({ data, fleet }: LocalCluster): CopyCluster {
   return async (file, warn) => {
     const [made, clusterId, start] = [new Date().toISOString(), knownClusterId(data), readStartFlags(data)];
     if (!clusterId) throw new Error(`${displayPath(data)} has no cluster-id file: start the cluster once`);
-    if (!start && runningCluster(data)?.flags?.['--store'])
+    if (!start && visibleCluster(data)?.flags?.['--store'])
       throw new Error(
         `the cluster in ${displayPath(data)} is stored in Redis, and an older version started it: restart it`,
       );

@@ -17,7 +17,7 @@ import {
 import { createLoopbackServer } from '../../../features/dashboard/listeners/loopback-server.js';
 import { openStoredLinks } from '../../../features/dashboard/listeners/stored-links.js';
 import { Progress } from '../../../server/process/progress.js';
-import { runningCluster } from '../../../server/process/run-file.js';
+import { visibleCluster } from '../../../server/process/run-file.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';
 import { KubeconfigBackend } from './kubeconfig-backend.js';
 import { openBrowser } from './open-browser.js';
@@ -59,7 +59,7 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
 function createOwnLink(options: ConnectOptions, server: string, user: User): string | undefined {
   const dataDirectory = findCluster(options)?.data;
   if (dataDirectory === undefined) return undefined;
-  const run = runningCluster(dataDirectory);
+  const run = visibleCluster(dataDirectory);
   const isAdmin = user.name === ADMIN_USER.name && ADMIN_USER.groups.every((group) => user.groups.includes(group));
   if (!isAdmin || !run?.dashboardUrl || run.url !== server) return undefined;
   // The cluster could not read a link that another user has written.

@@ -6,7 +6,7 @@ import { commandLine, dataFlag, displayPath } from '../../../server/process/comm
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { hasOwnStore } from '../../../server/node/data-directory.js';
-import { runningCluster } from '../../../server/process/run-file.js';
+import { runningCluster, visibleCluster } from '../../../server/process/run-file.js';
 import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
@@ -80,7 +80,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
 /** Undefined if a flag names the fleet file, or asks for the checks that need only the API. */
 function findDoctorsCluster(options: DoctorOptions, isDataPathOnly: boolean): FoundCluster | undefined {
   if ((options.kubeconfig ?? options.context ?? options.fleet) !== undefined) return undefined;
-  const skipsFleet = (options.bus ?? options.store ?? runningCluster(DATA_DIRECTORY)) !== undefined;
+  const skipsFleet = (options.bus ?? options.store ?? visibleCluster(DATA_DIRECTORY)) !== undefined;
   const first: Place[] = skipsFleet ? [] : ['fleet'];
   return findCluster(options, isDataPathOnly ? first : [...first, 'workingDirectory']);
 }

@@ -2,7 +2,7 @@
 import { flagAliases } from '../../../fleet/settings/setting-flags.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { nearestWord } from '../../../schemas/nearest-word.js';
-import { assertWritable } from '../../../server/node/data-directory.js';
+import { assertStartable } from '../../../server/node/data-directory.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { type LastStart, readLastStart } from '../../../server/process/last-start.js';
 import { FLAGS_BY_LIFETIME, hasLifetime } from '../up/flag-lifetimes.js';
@@ -18,7 +18,7 @@ export interface SingleNodeState extends StartRecord {
 
 /** Throws a one-line Error if the flags of the last start are unknown. */
 export function readSingleNodeState(data: string): SingleNodeState {
-  assertWritable(data);
+  assertStartable(data);
   const last = readLastStart(data);
   if (!last)
     throw new Error(

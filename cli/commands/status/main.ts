@@ -14,6 +14,8 @@ import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
 import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from '../../../fleet/state/running-fleets.js';
+import { assertReadable } from '../../../server/process/assert-readable.js';
+import { runFileIn } from '../../../server/process/run-file.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { FileAgentState } from '../../../node-agent/node/agent-state.js';
 import { agentDirectoryOf } from '../../../fleet/state/own-standing.js';
@@ -64,8 +66,12 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
   );
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
   const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
+  // Another user's cluster is not in the list, so an empty list must not pass for a stopped cluster.
+  const runFile = runFileIn(wanted ?? likelyDirectory());
+  if (clusters.length === 0) assertReadable(runFile);
   if (output === 'json') stdout.json(clusters);
   else stdout.lines(linesOf(clusters, wanted));
+  assertReadable(runFile);
 }
 
 const likelyDirectory = (): string => findCluster({}, ['workingDirectory'])?.data ?? path.resolve(DATA_DIRECTORY);

@@ -7,7 +7,7 @@ import { dockerHostOf } from '../../../node-agent/containers/docker-address.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { nodeContainerName, readContainerRecord } from '../../../server/node/container/container-record.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
-import { runningCluster } from '../../../server/process/run-file.js';
+import { visibleCluster } from '../../../server/process/run-file.js';
 import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { isLocal, requireLocal } from '../../cluster/require-cluster.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';
@@ -44,7 +44,7 @@ function dataOf(fleet: FleetDirectory): string {
  */
 function findSubject({ data, fleet, kubeconfig, context }: BundleTarget): FoundCluster | undefined {
   if (fleet !== undefined && !existsSync(fleet)) throw new Error(`--fleet: ${fleet} does not exist`);
-  const prefersFleet = fleet !== undefined || !runningCluster(DATA_DIRECTORY);
+  const prefersFleet = fleet !== undefined || !visibleCluster(DATA_DIRECTORY);
   const found = findCluster({ data, fleet }, prefersFleet ? ['fleet', 'workingDirectory'] : ['workingDirectory']);
   // The flags may select another cluster than the search.
   if ((kubeconfig ?? context) !== undefined) return found && OWN_PLACES.includes(found.place) ? found : undefined;

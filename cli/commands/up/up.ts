@@ -9,7 +9,7 @@ import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags
 import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
-import { assertWritable, createDataDirectory, hideFromGit } from '../../../server/node/data-directory.js';
+import { assertStartable, createDataDirectory, hideFromGit } from '../../../server/node/data-directory.js';
 import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
@@ -26,7 +26,7 @@ import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../../../actors/scheduler/profiles/default-profile.js';
-import { removeRunFile, runningCluster, writeRunFile } from '../../../server/process/run-file.js';
+import { removeRunFile, visibleCluster, writeRunFile } from '../../../server/process/run-file.js';
 import { parseServiceRangeFlag } from '../../../server/control-plane/service-ranges.js';
 import { assertNotRunningCopy } from './running-copy.js';
 import { startClients } from './start-clients.js';
@@ -101,13 +101,13 @@ export async function up(options: UpRequest): Promise<void> {
   checkFeatureFlags(options, features);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
+  if (existsSync(dataDirectory + path.sep)) assertStartable(dataDirectory);
   assertFormIsKept(options, dataDirectory);
-  const found = runningCluster(dataDirectory);
+  const found = visibleCluster(dataDirectory);
   const running = found?.pid === process.pid ? undefined : found; // The watchdog restarts a process under its PID.
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
-  if (existsSync(dataDirectory + path.sep)) assertWritable(dataDirectory);
   const settings = await StartSettings.load(options, dataDirectory);
   assertFormIsKept(settings.options, dataDirectory);
   const hasHosts = isDistributed(settings.options, dataDirectory);
