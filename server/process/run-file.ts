@@ -44,7 +44,10 @@ export function writeRunFile(
   writeFileAtomicSync(runFileIn(dataDirectory), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
 }
 
+/** Keeps the file of another running process, which has started since this one's directory was deleted. */
 export function removeRunFile(dataDirectory: string): void {
+  const run = runningCluster(dataDirectory);
+  if (run && run.pid !== process.pid) return;
   rmSync(runFileIn(dataDirectory), { force: true });
 }
 

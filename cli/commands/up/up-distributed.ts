@@ -20,6 +20,8 @@ import { fileLogger } from '../../../server/process/file-logger.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import { processPorts } from '../../../server/process/process-ports.js';
 import { Progress } from '../../../server/process/progress.js';
+import { exitIfDirectoryIsDeleted } from '../../../server/lifecycle/deleted-directory.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import { writeRunFile } from '../../../server/process/run-file.js';
 import { isStopping, onStopSignal } from '../../../server/process/stop-signals.js';
 import { describeDashboard } from './dashboard-line.js';
@@ -136,6 +138,7 @@ function recordStart(
   saveSettings(settings, plan, machine);
   const flags = effectiveFlags(settings.flags, machine, url);
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
+  exitIfDirectoryIsDeleted(dataDirectory, new SystemClock());
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
   return dashboardUrl;
 }

@@ -33,6 +33,8 @@ import { startClients } from './start-clients.js';
 import { assertFormIsKept, isDistributed } from './cluster-form.js';
 import { effectiveFlags } from './start-flags.js';
 import { StartSettings } from './start-settings.js';
+import { exitIfDirectoryIsDeleted } from '../../../server/lifecycle/deleted-directory.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
 import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
@@ -173,6 +175,7 @@ async function startInForeground(
   settings.save();
   const flags = effectiveFlags(settings.flags, machine, url);
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
+  exitIfDirectoryIsDeleted(dataDirectory, new SystemClock());
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
   const clientStops =
     options.controllers === false
