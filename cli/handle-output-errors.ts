@@ -1,5 +1,5 @@
-/** The commands whose output is only a log. */
-const SERVER_COMMANDS = ['up', 'run', 'host', 'gateway', 'node', 'keeper'];
+/** The commands whose output is only a log, or a link whose closing they handle themselves. */
+const SERVER_COMMANDS = ['up', 'run', 'host', 'gateway', 'node', 'node-container', 'keeper'];
 
 /**
  * A server drops the lines that it cannot write, as on a full disk. Other commands fail, since their output is lost,
