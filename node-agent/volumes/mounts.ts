@@ -8,30 +8,12 @@ const UNMOUNT_MS = 10_000;
 const unescapePath = (path: string) =>
   path.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
 
-export interface Mount {
-  readonly device: string;
-  /** The mounted directory or file, as a path in the device's file system. */
-  readonly root: string;
-  readonly point: string;
-  readonly isShared: boolean;
-}
-
-/** Returns the mounts in a mountinfo text in stacking order: the last is on top. */
-export function parseMounts(mountinfo: string): Mount[] {
+/** Returns the mount points in a mountinfo text in stacking order: the last is on top. */
+export function mountPoints(mountinfo: string): string[] {
   return mountinfo.split('\n').flatMap((line) => {
-    const [device = '', root = '', point] = line.split(' ').slice(2);
-    const isShared = / shared:\d+ .*- /.test(line);
-    return point ? { device, root: unescapePath(root), point: unescapePath(point), isShared } : [];
+    const point = line.split(' ')[4];
+    return point ? [unescapePath(point)] : [];
   });
-}
-
-export const mountPoints = (mountinfo: string): string[] => parseMounts(mountinfo).map(({ point }) => point);
-
-/** Returns the mount that holds a real path. */
-export function findMountOf(path: string, mounts: readonly Mount[]): Mount | undefined {
-  const around = mounts.filter(({ point }) => isIn(path, point));
-  const longest = Math.max(...around.map(({ point }) => point.length));
-  return around.findLast(({ point }) => point.length === longest);
 }
 
 /** Returns the mount points at or below a directory, innermost first, or none on a system without /proc. */
@@ -49,7 +31,13 @@ export async function mountsBelow(path: string): Promise<string[]> {
 /** Whether mounts in a directory propagate to other mount namespaces, such as those of containers. */
 export async function isShared(path: string): Promise<boolean> {
   const real = await realpath(path);
-  return findMountOf(real, parseMounts(await readFile('/proc/self/mountinfo', 'utf8')))?.isShared ?? false;
+  const lines = (await readFile('/proc/self/mountinfo', 'utf8')).split('\n').filter(Boolean);
+  const around = lines
+    .map((line) => ({ line, point: mountPoints(line)[0] ?? '' }))
+    .filter(({ point }) => isIn(real, point));
+  const longest = Math.max(...around.map(({ point }) => point.length));
+  const top = around.findLast(({ point }) => point.length === longest);
+  return / shared:\d+ .*- /.test(top?.line ?? '');
 }
 
 const isIn = (path: string, directory: string) =>

@@ -3,44 +3,44 @@
  * deleted, so it misses a new one under the old name, and a disk that is mounted there later.
  */
 import { existsSync } from 'node:fs';
-import { readdir, readFile, realpath } from 'node:fs/promises';
-import { basename, join, relative } from 'node:path';
+import { readdir, readFile, stat } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { podCgroupPath } from '../cgroups/cgroup-paths.js';
-import { findMountOf, type Mount, parseMounts } from './mounts.js';
+import { mountPoints } from './mounts.js';
 
 const CGROUPS = '/sys/fs/cgroup';
 
 const readOrNothing = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
 
-/** False if the pod's processes are not visible here. `cgroup` is a result of `podCgroupParent`. */
-export async function hasReplacedMount(cgroup: string, path: string, mountPaths: readonly string[]): Promise<boolean> {
-  const own = parseMounts(await readOrNothing('/proc/self/mountinfo'));
-  return isReplaced(await realpath(path).catch(() => undefined), own, mountPaths, await readMountsOfPod(cgroup));
-}
-
-/** `path` is the real path in the agent's mount table `own`, and `mountPaths` are those in the pod's tables. */
-export function isReplaced(
-  path: string | undefined,
-  own: readonly Mount[],
-  mountPaths: readonly string[],
-  ofPod: readonly Mount[],
-): boolean {
-  const around = path === undefined ? undefined : findMountOf(path, own);
-  if (path === undefined || !around) return false;
-  const root = join(around.root, relative(around.point, path));
-  const isCurrent = (mount: Mount): boolean => mount.device === around.device && mount.root === root;
-  return ofPod.some(({ point }) => mountPaths.includes(point)) && !ofPod.some(isCurrent);
-}
-
-/** Reads the table of one process in each of the pod's cgroups. */
-async function readMountsOfPod(cgroup: string): Promise<Mount[]> {
+/** Returns the `/proc` directory of one process in each of a pod's cgroups. `cgroup` is a result of `podCgroupParent`. */
+export async function findProcessesOfPod(cgroup: string): Promise<string[]> {
   const isUnified = existsSync(join(CGROUPS, 'cgroup.controllers'));
   const directory = join(CGROUPS, isUnified ? '' : 'memory', podCgroupPath(cgroup));
   const names = await readdir(directory, { recursive: true }).catch(() => []);
-  const mounts: Mount[] = [];
-  for (const name of names.filter((one) => basename(one) === 'cgroup.procs')) {
-    const [pid] = (await readOrNothing(join(directory, name))).split('\n');
-    if (pid) mounts.push(...parseMounts(await readOrNothing(`/proc/${pid}/mountinfo`)));
+  const lists = names.filter((name) => basename(name) === 'cgroup.procs');
+  const texts = await Promise.all(lists.map((name) => readOrNothing(join(directory, name))));
+  return texts.flatMap((text) => text.split('\n', 1)).flatMap((pid) => (pid ? `/proc/${pid}` : []));
+}
+
+/** False if the processes' mounts cannot be inspected, as without root. `mountPaths` are paths in their containers. */
+export async function hasReplacedMount(
+  path: string,
+  mountPaths: readonly string[],
+  processes: readonly string[],
+): Promise<boolean> {
+  const mounted: string[] = [];
+  for (const process of processes) {
+    const points = mountPoints(await readOrNothing(join(process, 'mountinfo')));
+    for (const point of mountPaths.filter((one) => points.includes(one)))
+      mounted.push(...(await identify(join(process, 'root', point))));
   }
-  return mounts;
+  const [current] = await identify(path);
+  // Another container may have another volume at the same path.
+  return current !== undefined && mounted.length > 0 && !mounted.includes(current);
+}
+
+/** Returns the device and inode of a file, or nothing. */
+async function identify(file: string): Promise<string[]> {
+  const found = await stat(file, { bigint: true }).catch(() => undefined);
+  return found ? [`${found.dev}:${found.ino}`] : [];
 }

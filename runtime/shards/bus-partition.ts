@@ -38,15 +38,17 @@ export class BusPartition {
   /** `incarnation` is empty while this host has no lease. It then waits until it hears a host that has one. */
   async check(incarnation: string, live: readonly string[]): Promise<void> {
     const hosts = [...new Set(live.map(hostOf))].sort();
-    const unheard = this.#findUnheard(hosts);
+    const unheard = this.#findUnheard(hosts, incarnation === '' && this.#isOnLosingSide);
     if (unheard.length === 0) this.#isOnLosingSide = false;
     else if (incarnation === '') this.#isOnLosingSide = unheard.length === hosts.length;
     else this.#isOnLosingSide = isLosing(hosts, await this.#selectRunning(unheard, incarnation));
   }
 
-  #findUnheard(hosts: readonly string[]): string[] {
+  /** A new host gets time to announce itself, unless this one `hasLost` its lease to a split that may still last. */
+  #findUnheard(hosts: readonly string[], hasLost: boolean): string[] {
     for (const host of this.#heardMs.keys()) if (!hosts.includes(host)) this.#heardMs.delete(host);
-    for (const host of hosts) if (!this.#heardMs.has(host)) this.recordHeard(host);
+    const sinceMs = hasLost ? Number.NEGATIVE_INFINITY : this.runningMs();
+    for (const host of hosts) if (!this.#heardMs.has(host)) this.#heardMs.set(host, sinceMs);
     return hosts.filter((host) => host !== this.host && this.runningMs() - this.#heardMs.get(host)! > UNHEARD_MS);
   }
 

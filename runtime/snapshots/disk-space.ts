@@ -79,12 +79,14 @@ export class DiskSpace {
    */
   createSpaceCheck(limits: StoreLimits): SpaceCheck {
     this.refresh();
-    const { freeDiskForCreatesMin, freeDiskForUpdatesMin } = limits;
+    const { freeDiskForCreatesMin, freeDiskForUpdatesMin, freeDiskForStartMin } = limits;
     if (this.#freeDisk >= Math.max(PLENTY_BYTES, freeDiskForCreatesMin)) return () => false;
     const available = this.#freeDisk + this.#unused;
+    // Statuses must not take the free space that the next start needs.
+    const hasRoomForStatus = this.#reserved > this.#freeDisk || this.#freeDisk > freeDiskForStartMin + MARGIN_BYTES;
     return ({ write, expected, isTerminating, isStatus }) => {
       const freeDiskMin = expected === 0 ? freeDiskForCreatesMin : freeDiskForUpdatesMin;
-      const mayUseReserve = isTerminating || (isStatus && this.#safeBytes > ONLY_FOR_DELETES_BYTES);
+      const mayUseReserve = isTerminating || (isStatus && hasRoomForStatus && this.#safeBytes > ONLY_FOR_DELETES_BYTES);
       if (write.kind === 'put' && !mayUseReserve && available < freeDiskMin) return true;
       if (write.kind === 'check') return false;
       const bytes = ENTRY_BYTES + ('bytes' in write ? write.bytes.byteLength : 0);

@@ -30,7 +30,7 @@ export function gatewayChecks({ bus, store, caches, hosts }: GatewayDependencies
       failure: () => checkStoreReadable(store, caches),
       warnings: () => store.writeWarnings(),
     },
-    { name: 'hosts', endpoints: readyz, failure: async () => (await checkHostRunning(store)) ?? hosts.failure },
+    { name: 'hosts', endpoints: readyz, failure: () => checkHostRunning(store, hosts) },
     ...keyChecks(store),
   ];
 }
@@ -61,9 +61,9 @@ async function checkStoreReadable(store: RedisStore, caches: ResourceCaches): Pr
 }
 
 /** One live host is enough: the others keep serving when one fails. */
-async function checkHostRunning(store: RedisStore): Promise<string | undefined> {
+async function checkHostRunning(store: RedisStore, hosts: HostAnnouncements): Promise<string | undefined> {
   if (!store.connected) return undefined; // Reported by the `etcd` check.
   const slots = Array.from({ length: slotsOf(TYPE) }, (_, slot) => slot);
   const owners = await Promise.all(slots.map((slot) => store.owner(TYPE, slot)));
-  return owners.some(({ token, leaseExpired }) => token && !leaseExpired) ? undefined : 'no host is running';
+  return owners.some(({ token, leaseExpired }) => token && !leaseExpired) ? hosts.failure : 'no host is running';
 }

@@ -71,8 +71,7 @@ export class ClusterGateway {
     const hosts = new HostAnnouncements(this.ports.bus, context.clock);
     context.cleanups.push(() => hosts.stop());
     const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches, hosts });
-    const ensureAtStart = (objects: readonly Draft[]): Promise<void> => this.#waitUnlessServerDown(ensure(objects));
-    const served = await this.api.serve({ ...facts, healthChecks, ensure: ensureAtStart }, context.cleanups);
+    const served = await this.api.serve({ ...facts, healthChecks, ensure }, context.cleanups);
     void ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
     const { server, url, port } = served;
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
@@ -89,13 +88,6 @@ export class ClusterGateway {
       kubeconfigPath: maintainCertificates(maintained, context, onCaChange(store, context)),
       notice: openAccessWarning(facts.authorization),
     };
-  }
-
-  /** While an added store server is down, the write goes on in the background, so that the other types are served. */
-  async #waitUnlessServerDown(ensuring: Promise<void>): Promise<void> {
-    const { store, logger } = this.ports;
-    if (!store.unreachableServers?.().length) return ensuring;
-    ensuring.catch(({ message }: Error) => logger.warn({ error: message }, 'failed to create the built-in objects'));
   }
 
   /** Loads the code at the first connection. Returns the function that installs renewed certificates. */

@@ -47,6 +47,8 @@ export class GarbageCollector implements Controller {
   /** Keys of objects with an unresolvable owner. They are retried when a new type is defined. */
   readonly #unresolved = new Set<string>();
   #unsubscribe = () => {};
+  /** Owners may have been deleted before their type had a view, so all objects need a check when it opens. */
+  #hasLateViews = false;
 
   constructor(private readonly kinds: KindCatalog) {
     this.#states = new OwnerStates(kinds, (type) => this.#views.get(type));
@@ -66,6 +68,7 @@ export class GarbageCollector implements Controller {
   /** The types of a store server that is down must not keep the others from being collected. */
   #openLater(error: unknown): void {
     if (this.#views.size === 0) throw error;
+    this.#hasLateViews = true;
     this.#enqueue('', NO_KEY);
   }
 
@@ -74,10 +77,12 @@ export class GarbageCollector implements Controller {
     const missing = this.kinds.stored.filter((kind) => isCollected(kind) && !this.#views.has(kind.type));
     const opening = missing.map(({ type }) => this.#open(type));
     await Promise.allSettled(opening); // Without the views of their owners, all dependents would need a check.
-    for (const { type } of missing)
+    const opened = missing.map(({ type }) => type).filter((type) => this.#views.has(type));
+    for (const type of this.#hasLateViews && opened.length > 0 ? this.#views.keys() : opened)
       for (const [key, item] of this.#views.get(type)?.all() ?? [])
         if (this.#needsCheck(item)) this.#enqueue(type, key);
     await Promise.all(opening);
+    this.#hasLateViews = false;
   }
 
   async #open(type: string): Promise<void> {

@@ -3,7 +3,7 @@ import { lstat, realpath } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { podCgroupParent } from '../../../node-agent/cgroups/cgroup-parent.js';
 import { qosOf } from '../../../node-agent/pod/oom-score.js';
-import { hasReplacedMount } from '../../../node-agent/volumes/replaced-mounts.js';
+import { findProcessesOfPod, hasReplacedMount } from '../../../node-agent/volumes/replaced-mounts.js';
 import { isWithin, normalizePath } from '../../../schemas/backups/host-paths.js';
 import type { HostPathState, SnapshotRequest } from '../../../schemas/messages/backup-jobs.js';
 import type { Pod } from '../../../schemas/meta/object.js';
@@ -48,7 +48,7 @@ async function isReplacedUnderPod(path: string, { agent, hostRoot = '' }: JobCon
   for (const { pod, uid } of agent.pods()) {
     const mountPaths = writableMountsOf(pod, path);
     const cgroup = mountPaths.length > 0 && podCgroupParent(agent.machine.cgroupDriver, qosOf(pod), uid);
-    if (cgroup && (await hasReplacedMount(cgroup, hostRoot + path, mountPaths))) return true;
+    if (cgroup && (await hasReplacedMount(hostRoot + path, mountPaths, await findProcessesOfPod(cgroup)))) return true;
   }
   return false;
 }

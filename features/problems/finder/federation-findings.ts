@@ -69,7 +69,7 @@ function findStall(workload: KubeObject): Finding[] {
       reason: 'RolloutStuck',
       sinceMs: sinceOf(workload, condition),
       graceMs: STALL_MS,
-      cause: `The rollout makes no progress: ${sentence(condition.message)}`,
+      cause: `Some replicas stay outdated or unavailable: ${sentence(condition.message)}`,
       advice: 'Find out why its pods do not become ready, and apply a fix.',
       command: `kubectl get pods -n ${workload.metadata.namespace}`,
     },

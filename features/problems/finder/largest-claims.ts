@@ -1,14 +1,14 @@
 /** Adds the largest claims to the problems that a full disk causes. Pure. */
+import { DISK_FULL } from '../../../runtime/snapshots/snapshot-store.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import type { Report } from './group-findings.js';
 import type { MeasuredClaim } from './size-findings.js';
 
 const NAMED_MAX = 3;
-const STORE_FULL = 'the store is full';
 
 const isRefusedByStore = ({ finding, event = '' }: Report): boolean =>
-  finding.reason === 'CreateFailed' && `${finding.cause} ${event}`.includes(STORE_FULL);
+  finding.reason === 'CreateFailed' && `${finding.cause} ${event}`.includes(DISK_FULL);
 
 /**
  * `pressed` are the nodes under disk pressure. A problem of a namespace names only that namespace's claims, because its

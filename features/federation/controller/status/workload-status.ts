@@ -50,11 +50,11 @@ export function workloadStatusOf(type: string, object: KubeObject, report: Workl
 }
 
 /** Progress shows as a new message. */
-function rolledOutCondition({ status }: KubeObject, report: WorkloadReport): Condition {
+function rolledOutCondition({ metadata, status }: KubeObject, report: WorkloadReport): Condition {
   const earlier = conditionOf<Condition>(status?.conditions, ROLLED_OUT);
   const next: Condition = report.isComplete
     ? { type: ROLLED_OUT, status: 'True', reason: 'Complete', message: 'all replicas are available' }
-    : { type: ROLLED_OUT, status: 'False', reason: 'Progressing', message: describeRollout(report) };
+    : { type: ROLLED_OUT, status: 'False', reason: 'Progressing', message: `${describeRollout(report)} (generation ${metadata.generation})` };
   return earlier && earlier.message === next.message
     ? earlier
     : { ...next, lastTransitionTime: formatTime(report.nowMs) };

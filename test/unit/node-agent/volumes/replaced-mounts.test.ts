@@ -1,19 +1,29 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import test from 'ava';
-import { parseMounts } from '../../../../node-agent/volumes/mounts.js';
-import { isReplaced } from '../../../../node-agent/volumes/replaced-mounts.js';
+import { hasReplacedMount } from '../../../../node-agent/volumes/replaced-mounts.js';
 
-const table = (...mounts: string[]) => parseMounts(mounts.map((one) => `30 1 ${one} rw - ext4 /dev/a rw\n`).join(''));
-const machine = table('8:1 / /', '8:2 /@home /home');
-const check = (...ofPod: string[]) => isReplaced('/home/my app/data', machine, ['/data'], table('0:40 / /', ...ofPod));
+const folder = mkdtempSync(path.join(tmpdir(), 'troupe-mounts-'));
+test.after.always(() => rmSync(folder, { recursive: true }));
+const [current, old] = ['data', 'data.old'].map((name) => path.join(folder, name)) as [string, string];
+for (const directory of [current, old]) mkdirSync(directory);
 
-test('a mount is replaced once its source has been renamed, deleted or covered by another disk', (t) => {
-  t.false(check('8:2 /@home/my\\040app/data /data'));
-  t.true(check('8:2 /@home/my\\040app.old/data /data'));
-  t.true(check('8:2 /@home/my\\040app/data//deleted /data'));
-  t.true(check('8:1 /home/my\\040app/data /data'));
+/** The `/proc` directory of a process whose `/data` is `source`, and is a mount if `point` is that path. */
+function aProcess(source: string, point = '/data'): string {
+  const directory = mkdtempSync(path.join(folder, 'process-'));
+  mkdirSync(path.join(directory, 'root'));
+  symlinkSync(source, path.join(directory, 'root', 'data'));
+  writeFileSync(path.join(directory, 'mountinfo'), `30 1 0:40 / ${point} rw - nfs4 server:/data rw\n`);
+  return directory;
+}
+
+test('a mount is replaced if no container of the pod has the present directory', async (t) => {
+  t.true(await hasReplacedMount(current, ['/data'], [aProcess(old)]));
+  t.false(await hasReplacedMount(current, ['/data'], [aProcess(current)]));
+  t.false(await hasReplacedMount(current, ['/data'], [aProcess(old), aProcess(current)]));
 });
 
-test("a container that does not run, or another container's volume at the same path, is no replacement", (t) => {
-  t.false(check());
-  t.false(check('8:1 /other /data', '8:2 /@home/my\\040app/data /data'));
+test('a process without the mount, or one that cannot be inspected, shows no replacement', async (t) => {
+  t.false(await hasReplacedMount(current, ['/data'], [aProcess(old, '/other'), path.join(folder, 'gone')]));
 });

@@ -38,7 +38,7 @@ async function startHosts(names: string) {
     await clock.advance(forMs);
     return holders();
   };
-  return { clock, buses, hosts, state, split };
+  return { clock, leases, buses, hosts, state, split };
 }
 
 for (const [names, sides, holders] of [
@@ -73,4 +73,11 @@ test('a gateway is not ready on the side without hosts', async (t) => {
   t.deepEqual(areReady(), [true, false]);
   await split('abc', 1_000);
   t.deepEqual(areReady(), [true, true]);
+});
+
+test('a host that starts on the winning side does not bring back those on the other', async (t) => {
+  const { leases, split } = await startHosts('abc');
+  await split('ab|c', 10_000);
+  await leases.acquire('d~1', 60_000);
+  t.is(await split('ab|c', 2_000), 'ab');
 });

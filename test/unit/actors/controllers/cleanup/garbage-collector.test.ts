@@ -146,12 +146,15 @@ test('a type whose store server is down delays only its own collection', async (
   stage.views.of = (spec) => (spec.type === 'secrets' ? Promise.reject(new Error('down')) : open(spec));
   stage.store.put('configmaps', aConfigMap('b', [owner('gone')]));
   stage.store.put('secrets', { ...aConfigMap('c', [owner('gone')]), kind: 'Secret' });
+  stage.store.put('secrets', { ...aConfigMap('s'), kind: 'Secret' });
+  stage.store.put('configmaps', aConfigMap('d', [owner('s', 'uid-s', { kind: 'Secret' })]));
   await stage.start(collector);
-  const queued = [...stage.queue];
+  const [retried = ''] = [...stage.queue].filter((key) => key.endsWith('|'));
   await stage.run(collector);
-  t.deepEqual([names(stage), stage.list('secrets').length, stage.errors.length], [[], 1, 1]);
+  t.deepEqual([names(stage), stage.list('secrets').length, stage.errors.length], [['d'], 2, 1]);
+  stage.store.remove('secrets', 'default/s');
   stage.views.of = open;
-  for (const key of queued) stage.queue.add(key); // The runtime retries a key that has failed.
+  stage.queue.add(retried); // The runtime retries a key that has failed.
   await stage.run(collector);
-  t.deepEqual(stage.list('secrets'), []);
+  t.deepEqual([names(stage), stage.list('secrets')], [[], []]);
 });
