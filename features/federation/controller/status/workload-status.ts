@@ -54,7 +54,12 @@ function rolledOutCondition({ metadata, status }: KubeObject, report: WorkloadRe
   const earlier = conditionOf<Condition>(status?.conditions, ROLLED_OUT);
   const next: Condition = report.isComplete
     ? { type: ROLLED_OUT, status: 'True', reason: 'Complete', message: 'all replicas are available' }
-    : { type: ROLLED_OUT, status: 'False', reason: 'Progressing', message: `${describeRollout(report)} (generation ${metadata.generation})` };
+    : {
+        type: ROLLED_OUT,
+        status: 'False',
+        reason: 'Progressing',
+        message: `${describeRollout(report)} (generation ${metadata.generation})`,
+      };
   return earlier && earlier.message === next.message
     ? earlier
     : { ...next, lastTransitionTime: formatTime(report.nowMs) };
