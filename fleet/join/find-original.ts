@@ -21,6 +21,8 @@ export async function describeRunningOriginal(fleet: Fleet, directory: FleetDire
     () => undefined,
   );
   if (facts?.fleet.machine !== fleet.machine) return undefined;
+  // If the address has returned during the request, this machine has answered itself.
+  if (describeLostAddress(fleet) === undefined) return undefined;
   return `this machine is a copy of the control-plane node ${fleet.machine}, which runs at ${address}`;
 }
 

@@ -1,6 +1,9 @@
 /** Determines this machine's address and interface on the fleet's network. */
 import { networkInterfaces } from 'node:os';
+import { hasAddress, routesOf } from '../../node-agent/network/machine-routes.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 import { controlPlaneAddress, type Fleet } from '../../schemas/fleet/machines.js';
+import { containsIp, parseIp } from '../../schemas/go/ip-address.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 
@@ -24,7 +27,7 @@ export function ownAddress(given: string | undefined): string {
 /** One line with the cause and the fix if this is a control-plane node that no longer has its address. */
 export function describeLostAddress(fleet: Fleet): string | undefined {
   const own = controlPlaneAddress(fleet);
-  if (own === undefined || localAddresses().some(({ address }) => address === own)) return undefined;
+  if (own === undefined || hasAddress(own)) return undefined;
   if (fleet.nonVoting)
     return `the other control-plane nodes cannot reach ${fleet.machine} because it no longer has its IP address ${own}: restore that address, or ${describeRejoin(fleet)}`;
   const command = commandLine('change-address', [machineAddress() ?? 'ADDRESS']);
@@ -36,7 +39,15 @@ export const describeRejoin = ({ machine }: Fleet): string =>
   `run \`${commandLine('machines', ['remove', machine])}\` on a voting node, then \`${commandLine('reset')}\` here, and join again`;
 
 /** An address of this machine with its prefix length. */
-export const cidrOf = (own: string): string => localAddresses().find(({ address }) => address === own)?.cidr ?? own;
+export const cidrOf = (own: string): string =>
+  localAddresses().find(({ address }) => address === own)?.cidr ?? routedCidrOf(own);
+
+/** An interface without a carrier is not listed, but keeps the route to its subnet. */
+function routedCidrOf(own: string): string {
+  const ip = parseIp(own);
+  const routes = routesOf(tryReadText('/proc/net/route')).filter(({ range }) => ip && containsIp(range, ip));
+  return routes.length === 0 ? own : `${own}/${Math.max(...routes.map(({ range }) => range.bits))}`;
+}
 
 /** The interface that has `address`. Virtual IPs are added to the same interface. */
 export function interfaceOf(address: string): string {

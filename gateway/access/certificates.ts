@@ -50,9 +50,9 @@ interface StoredCertificateSpec {
 
 /**
  * All names and addresses by which a client may reach this server. `listen` is the address that it listens on, and
- * `serviceAddress` is the first address of the service range.
+ * `serviceAddress` is the first address of the service range. `machine` is included even if its link is down.
  */
-export function serverNames(listen: string, serviceAddress: string | undefined): ServerNames {
+export function serverNames(listen: string, serviceAddress: string | undefined, machine?: string): ServerNames {
   const cluster = [
     'kubernetes',
     'kubernetes.default',
@@ -66,6 +66,7 @@ export function serverNames(listen: string, serviceAddress: string | undefined):
     '127.0.0.1',
     '::1',
     ...own,
+    ...(machine ? [machine] : []),
     ...(serviceAddress ? [serviceAddress] : []),
     ...(isAddress && !isWildcardHost(listen) ? [listen] : []),
   ];

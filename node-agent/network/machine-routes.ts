@@ -5,7 +5,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
-import { type IpRange, ipRangeText, overlaps, parseIpRange } from '../../schemas/go/ip-address.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
+import { type IpRange, ipRangeText, overlaps, parseIp, parseIpRange } from '../../schemas/go/ip-address.js';
 
 export interface MachineRoute {
   readonly device: string;
@@ -32,8 +33,23 @@ export const machineAddresses = (): IpRange[] =>
     .flatMap((list) => list ?? [])
     .flatMap(({ family, address }) => (family === 'IPv4' ? [parseIpRange(`${address}/32`)!] : []));
 
-export const hasAddress = (wanted: string): boolean =>
+/** Also true while the address's interface has no carrier. */
+export const hasAddress = (wanted: string): boolean => isListed(wanted) || isAssigned(wanted);
+
+export const lacksCarrier = (address: string): boolean => !isListed(address) && isAssigned(address);
+
+/** `networkInterfaces()` omits interfaces without a carrier. */
+const isListed = (wanted: string): boolean =>
   Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === wanted));
+
+/** Consults the kernel's tables, which keep an address while its link is down. False on a system without them. */
+export function isAssigned(address: string, read: (file: string) => string = tryReadText): boolean {
+  const ip = parseIp(address);
+  if (!ip) return false;
+  if (ip.family === 'IPv6') return read('/proc/net/if_inet6').includes(ip.value.toString(16).padStart(32, '0'));
+  const leaves = read('/proc/net/fib_trie').split('|-- ');
+  return leaves.some((leaf) => leaf.startsWith(`${address}\n`) && leaf.includes('/32 host LOCAL'));
+}
 
 /** Excludes routes to `lo`: those are Service ranges, which several clusters may share. */
 export const ownNetworks = (routes: readonly MachineRoute[]): readonly MachineRoute[] =>

@@ -10,6 +10,7 @@ import type { TokenRules } from '../../gateway/access/token-rules.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { BoundObjectChecker } from '../auth/bound-objects.js';
+import { machineAddress } from '../process/machine-address.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { loadServiceRange } from '../control-plane/service-ranges.js';
 import { retryUntilAvailable } from './connections.js';
@@ -40,7 +41,7 @@ export async function loadGatewayCertificates(
     for (const name of recordsOfHosts) if (!(await records.getRecord(name))) throw new MissingCaError();
   });
   const serviceRange = await retryUntilAvailable(ports, () => loadServiceRange(records));
-  const own = serverNames(listen, apiServiceOf(serviceRange).host);
+  const own = serverNames(listen, apiServiceOf(serviceRange).host, machineAddress());
   const names = {
     dnsNames: [...own.dnsNames, ...moreNames.filter((name) => isIP(name) === 0)],
     addresses: [...own.addresses, ...moreNames.filter((name) => isIP(name) > 0)],

@@ -51,7 +51,7 @@ import { podTokens } from '../auth/pod-tokens.js';
 import { followMachineAddress } from '../api/follow-address.js';
 import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
 import { knownClusterId } from '../node/cluster-id.js';
-import { keepMachineAddress } from '../process/machine-address.js';
+import { keepMachineAddress, machineAddress } from '../process/machine-address.js';
 import { runCleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
 import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
 import type { Progress } from '../process/progress.js';
@@ -158,7 +158,7 @@ async function startComponents(
   const issuer = new Certificates(store, clock, random);
   // A renewal reads the machine's addresses again.
   const ensureCertificates = async (): Promise<ClusterCertificates> => ({
-    ...(await issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host))),
+    ...(await issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host, machineAddress()))),
     renew: ensureCertificates,
   });
   const certificates = await ensureCertificates();

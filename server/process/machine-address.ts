@@ -1,7 +1,7 @@
 /** Finds this machine's IP addresses. */
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
-import { hasAddress } from '../../node-agent/network/machine-routes.js';
+import { hasAddress, lacksCarrier } from '../../node-agent/network/machine-routes.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { chooseAddress, chooseAddress6, firstListedAddress, type MachineInterfaces } from './choose-address.js';
 import { tryReadText } from '../../runtime/process/try-read.js';
@@ -19,6 +19,7 @@ const readMachine = (): MachineInterfaces => ({
 /** Returns the machine's external IPv4 address, which pods can reach too, or undefined if it has none. */
 export function machineAddress(): string | undefined {
   const chosen = chooseAddress(readMachine(), kept);
+  if (kept !== undefined && chosen?.address !== kept && lacksCarrier(kept)) return kept;
   if (chosen?.isLasting) kept = chosen.address;
   return chosen?.address;
 }
