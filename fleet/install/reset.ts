@@ -7,6 +7,7 @@ import { commandLine } from '../../server/process/command-line.js';
 import { findPackageManager } from '../../server/dependencies/package-manager.js';
 import { claimsWithVolumes, isDataDirectory } from '../../server/node/data-directory.js';
 import { runVisibly } from '../../server/process/debian-install.js';
+import { readStanding } from '../../server/node/standing-file.js';
 import { takeDown } from '../../server/lifecycle/down.js';
 import { removeAndReport } from '../../server/lifecycle/kubeconfig-removal.js';
 import { machineAddressFile } from '../../server/process/machine-address.js';
@@ -17,6 +18,7 @@ import { removeGateRules } from '../failover/nftables-port-gate.js';
 import { describeOwnLoss } from '../health/measure-fleet.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
+import { agentDirectoryOf } from '../state/own-standing.js';
 import { controlPlaneOwner } from '../supervisor/control-plane-ports.js';
 import { FORMER_STATE_DIRECTORY } from './former-node.js';
 import { removeUser } from './service-users.js';
@@ -80,6 +82,7 @@ export async function reset({ fleet: file, yes, dryRun }: ResetOptions): Promise
     if (!isInteractive()) throw new Error(`reset would delete ${loses}: pass --yes to confirm`);
     if (!(await confirm(`${plan} Continue?`, false))) return progress.print('No changes were made.');
   }
+  const removal = fleet && describeRemoval(fleet);
   process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(directory.kubeconfig)) await removeAndReport(directory.kubeconfig, progress);
   const problems = await removeInstalled(made, directory.directory, fleet, progress);
@@ -87,7 +90,7 @@ export async function reset({ fleet: file, yes, dryRun }: ResetOptions): Promise
     throw new Error(
       `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((problem) => `  - ${problem}`).join('\n')}`,
     );
-  progress.print(formatSummary(made, fleet && !localControlPlaneNode(fleet) ? fleet.machine : undefined));
+  progress.print(formatSummary(made, removal));
 }
 
 function readableFleet(directory: FleetDirectory): Fleet | undefined {
@@ -180,12 +183,15 @@ function removeIfPossible(directory: string): void {
   }
 }
 
-function formatSummary({ packages }: InstallManifest, machine: string | undefined): string {
-  const forget =
-    machine &&
-    `The cluster still lists this machine: run \`${commandLine('machines', ['remove', machine])}\` on a control-plane node.`;
+/** The name may belong to a replacement by now, and a machine that was offline has not learned of that. */
+export function describeRemoval(fleet: Fleet): string | undefined {
+  if (localControlPlaneNode(fleet) || readStanding(agentDirectoryOf(fleet)) !== 'Member') return undefined;
+  return `The cluster may still list this machine. Unless another machine has taken the name ${fleet.machine}, run \`${commandLine('machines', ['remove', fleet.machine])}\` on a control-plane node.`;
+}
+
+function formatSummary({ packages }: InstallManifest, removal: string | undefined): string {
   const stay =
     packages.length > 0 &&
     `These packages remain installed: ${packages.join(', ')}. Remove them with ${findPackageManager()?.tool ?? 'apt-get'} remove.`;
-  return ['Troupe has been removed from this machine.', forget, stay].filter(Boolean).join('\n');
+  return ['Troupe has been removed from this machine.', removal, stay].filter(Boolean).join('\n');
 }
