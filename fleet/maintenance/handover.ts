@@ -20,6 +20,8 @@ const pollIntervalMs = 500;
 const handOverMs = 60_000;
 const catchUpMs = 120_000;
 
+export type LeaveCause = 'drain' | 'restart';
+
 const poll = (deadlineMs: number, isDone: () => Promise<boolean | undefined>): Promise<boolean | undefined> =>
   pollUntil(new ForegroundClock(), { deadlineMs, intervalMs: pollIntervalMs }, isDone);
 
@@ -34,11 +36,11 @@ export async function assertNoOtherDrained(name: string, options: MachinesOption
 }
 
 /** Resolves when the cluster no longer depends on the node. Idempotent. */
-export async function handOver(name: string, options: GuardOptions): Promise<void> {
+export async function handOver(name: string, options: GuardOptions, cause: LeaveCause = 'drain'): Promise<void> {
   await assertNoOtherDrained(name, options);
   await assertOthersSuffice(name, options);
   await leaveOrRevert(name, {
-    setLeaving: (isLeaving) => withCluster(options, (records) => setLeaving(name, isLeaving, records)),
+    setLeaving: (isLeaving) => withCluster(options, (records) => setLeaving(name, isLeaving, records, cause)),
     waitForTakeover: () => waitForTakeover(name, new FleetDirectory(options.fleet)),
   });
 }
@@ -67,17 +69,35 @@ export async function leaveOrRevert(name: string, steps: HandoverSteps): Promise
  * Marks a control-plane node as leaving, so the failover managers move its roles and assign it no new ones. Pods are
  * not affected.
  */
-export function setLeaving(name: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
-  return retryRequests(() => writeLeaving(machineSecretName(name), isLeaving, records));
+export function setLeaving(
+  name: string,
+  isLeaving: boolean,
+  records: FleetRecords,
+  cause: LeaveCause = 'drain',
+): Promise<void> {
+  return retryRequests(() => writeLeaving(machineSecretName(name), isLeaving, records, cause));
 }
 
-async function writeLeaving(secret: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
+/** Returns `record` itself if nothing changes. A restart neither takes over nor ends a user's drain. Pure. */
+export function withLeaving(record: MachineRecord, isLeaving: boolean, cause: LeaveCause): MachineRecord {
+  const { isLeaving: wasLeaving = false, isRestarting: wasRestarting = false, ...stays } = record;
+  if (cause === 'restart' && wasLeaving && !wasRestarting) return record;
+  const isRestarting = isLeaving && cause === 'restart';
+  if (wasLeaving === isLeaving && wasRestarting === isRestarting) return record;
+  return { ...stays, ...(isLeaving && { isLeaving }), ...(isRestarting && { isRestarting }) };
+}
+
+async function writeLeaving(
+  secret: string,
+  isLeaving: boolean,
+  records: FleetRecords,
+  cause: LeaveCause,
+): Promise<void> {
   for (;;) {
     const stored = await records.read<MachineRecord>(secret);
     if (!stored) return;
-    const { isLeaving: wasLeaving = false, ...stays } = stored.value;
-    if (wasLeaving === isLeaving) return;
-    if (await records.replace(secret, 'machine', isLeaving ? { ...stays, isLeaving } : stays, stored.version)) return;
+    const next = withLeaving(stored.value, isLeaving, cause);
+    if (next === stored.value || (await records.replace(secret, 'machine', next, stored.version))) return;
   }
 }
 

@@ -7,7 +7,7 @@ import { type Release, findFormatMismatch, release } from '../../schemas/release
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { prepareRestart } from '../maintenance/planned-restart.js';
+import { finishInterruptedRestart, prepareRestart } from '../maintenance/planned-restart.js';
 import { readUpgradeState } from '../rollout/upgrade-state.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
 import { isOlder } from '../versions/version-order.js';
@@ -36,7 +36,10 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   if (to === undefined || selection === undefined)
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
   const from = selection.current;
-  if (to === from) return progress.print(`${fleet.machine} already runs ${from}.`);
+  if (to === from) {
+    await finishInterruptedRestart(directory, options, progress);
+    return progress.print(`${fleet.machine} already runs ${from}.`);
+  }
   const unknown = assertSupportsSettings(directory, to, versions);
   if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (runsControlPlane(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);

@@ -35,6 +35,8 @@ export interface MachineRecord {
   readonly site?: string | undefined;
   /** Set on a control-plane node that has been drained. */
   readonly isLeaving?: boolean;
+  /** Set with `isLeaving` if a restart or an upgrade has drained the node, and must return it to service. */
+  readonly isRestarting?: boolean;
   /** The settings of its node agent that override or add to the cluster's. */
   readonly settings?: SettingFlags | undefined;
   /** Credentials by process role: `agent`, and on control-plane nodes also `host`, `gateway` and `operator`. */

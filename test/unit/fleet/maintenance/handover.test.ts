@@ -1,5 +1,5 @@
 import test from 'ava';
-import { leaveOrRevert } from '../../../../fleet/maintenance/handover.js';
+import { leaveOrRevert, withLeaving } from '../../../../fleet/maintenance/handover.js';
 
 const nobody = () => Promise.reject(new Error('nobody has taken over'));
 
@@ -19,4 +19,19 @@ test('if the revert fails too, the error gives the original cause and the comman
   await t.throwsAsync(leaveOrRevert('m1', { setLeaving, waitForTakeover: nobody }), {
     message: /^nobody has taken over\. .*machines uncordon m1/,
   });
+});
+
+test("a restart ends its own drain, even after an interruption, but never a user's", (t) => {
+  const inService = { name: 'm1', since: '2027-01-01T00:00:00Z', keys: {} };
+  const restarting = withLeaving(inService, true, 'restart');
+  t.deepEqual(restarting, { ...inService, isLeaving: true, isRestarting: true });
+  t.deepEqual(withLeaving(withLeaving(restarting, true, 'restart'), false, 'restart'), inService);
+  t.deepEqual(withLeaving(restarting, false, 'drain'), inService);
+  for (const before of [inService, restarting]) {
+    const drained = withLeaving(before, true, 'drain');
+    t.deepEqual(withLeaving(withLeaving(drained, true, 'restart'), false, 'restart'), {
+      ...inService,
+      isLeaving: true,
+    });
+  }
 });
