@@ -1,8 +1,8 @@
 /** Collects the certificates that the servers on all control-plane nodes present. */
 import { X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { type Fleet, runsControlPlane } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
+import { describeDamage, storedPem } from '../state/stored-pems.js';
 import type { ObservedCertificate } from '../../schemas/findings/certificate-status.js';
 import { type TlsEndpoint, fetchServerCertificate } from './server-certificate.js';
 
@@ -10,6 +10,7 @@ const renewedByNode = 'its node, after two thirds of its lifetime';
 
 export async function fleetCertificates(directory: FleetDirectory): Promise<readonly ObservedCertificate[]> {
   const fleet = directory.read();
+  if (storedPem(directory, 'ca') === undefined) throw new Error(describeDamage(directory, 'ca'));
   const records = runsControlPlane(fleet) ? directory.readMachines() : [];
   const servers = [
     ...fleet.controlMachines.flatMap((machine) => serversOf(machine, fleet, true)),
@@ -35,7 +36,8 @@ export async function fleetCertificates(directory: FleetDirectory): Promise<read
 /** A server that is down presents no certificate, so the file is the only evidence of the cause. */
 function notYetValidOnDisk(directory: FleetDirectory): readonly ObservedCertificate[] {
   const where = directory.path('certificate');
-  const seen = existsSync(where) ? new X509Certificate(directory.secret('certificate')) : undefined;
+  const pem = storedPem(directory, 'certificate');
+  const seen = pem === undefined ? undefined : new X509Certificate(pem);
   if (!seen || seen.validFromDate.getTime() <= Date.now()) return [];
   return [{ what: 'this machine', where, renewedBy: 'its node, at the next start', seen }];
 }

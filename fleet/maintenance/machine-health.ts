@@ -5,6 +5,7 @@ import { hasSystemd } from '../install/machine-plan.js';
 import { describeRunningOriginal } from '../join/find-original.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
+import { describeDamagedCa } from '../state/stored-pems.js';
 import { readProcessStatus } from '../state/process-status.js';
 import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
 import { readRefusal } from '../../server/node/refusal-file.js';
@@ -19,6 +20,8 @@ export function describeStopped({ machine, cluster }: Fleet): string {
 /** Like `machineProblems`, but tells a copy of a running node from one whose address has changed. */
 export async function findMachineProblems(directory: FleetDirectory): Promise<readonly string[]> {
   const fleet = directory.read();
+  const damage = describeDamagedCa(directory, fleet);
+  if (damage !== undefined) return [damage, ...machineProblems(fleet)];
   const copy = await describeRunningOriginal(fleet, directory);
   if (copy === undefined) return machineProblems(fleet);
   const refusal = readRefusal(agentDirectoryOf(fleet));

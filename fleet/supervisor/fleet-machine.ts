@@ -38,6 +38,7 @@ import type { FleetRecords, Versioned } from '../state/fleet-records.js';
 import { describeRunningOriginal } from '../join/find-original.js';
 import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
+import { describeDamagedCa, findReissuable } from '../state/stored-pems.js';
 import { buildProcessSpecs, externalAddressIn } from './process-specs.js';
 import { adminKubeconfig } from './admin-kubeconfig.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
@@ -119,6 +120,9 @@ export class FleetMachine {
       await this.supervisor.stop();
       await this.#firewall.stop();
     });
+    const damage = describeDamagedCa(directory, this.#fleet);
+    if (damage !== undefined) context.progress.print(`troupe: ${damage}`);
+    this.#reissueDamaged(); // The queries below need the CA's certificate.
     if (localControlPlaneNode(this.#fleet)) {
       // A running peer responds immediately, so do not wait long for the others.
       await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
@@ -264,6 +268,14 @@ export class FleetMachine {
     return !this.#isCopy && (!this.#awaitsAddress || name === 'redis');
   }
 
+  #reissueDamaged(): void {
+    const files = runsControlPlane(this.#fleet) ? findReissuable(this.directory) : [];
+    if (files.length === 0) return;
+    const damaged = files.filter((file) => existsSync(file)); // A node that has just joined has no certificate yet.
+    ensureFleetCertificates(this.directory, this.#fleet, this.context);
+    if (damaged.length > 0) this.context.progress.print(`Reissued these damaged files: ${damaged.join(', ')}.`);
+  }
+
   #updateFirewall(): Promise<void> {
     const controlMachines = [...this.#fleet.controlMachines, ...(this.#applicant ? [this.#applicant] : [])];
     return this.#firewall.set(controlPlaneRules({ ...this.#fleet, controlMachines }, this.#machines));
@@ -391,8 +403,7 @@ export class FleetMachine {
         if (hasGotAddress) this.#awaitsAddress = false;
         if ((await this.#checkForOriginal()) || hasGotAddress) await this.#reconcile();
         if (lostAddress !== undefined && !this.#isCopy) progress.print(`troupe: ${lostAddress}`);
-        if (runsControlPlane(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
-          await this.#reconcile();
+        if (runsControlPlane(this.#fleet) && this.#needsCertificate()) await this.#reconcile();
         await this.#followExternalAddress();
         const address = machineAddress();
         if (address === undefined || address === agentAddress) continue;
@@ -405,6 +416,10 @@ export class FleetMachine {
         logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
       }
     }
+  }
+
+  #needsCertificate(): boolean {
+    return hasInvalidCertificate(this.directory, this.context.clock.now()) || findReissuable(this.directory).length > 0;
   }
 
   /** The agent listens on an external IP that is on an interface, such as a floating IP, only if it was there at its start. */

@@ -6,6 +6,7 @@ import test from 'ava';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../../../../fleet/state/fleet-ca.js';
 import { hashCaKey } from '../../../../schemas/fleet/join-token.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
+import { describeDamagedCa, findReissuable } from '../../../../fleet/state/stored-pems.js';
 import { makeCertificate } from '../../../../gateway/access/certificate.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
@@ -67,4 +68,29 @@ test('a machine reissues certificates that are not yet valid, also a CA certific
   folder.writeSecret('key', early.keyPem);
   t.true(keepAt(nowMs), 'a key that does not match the certificate');
   t.false(keepAt(nowMs));
+});
+
+test('damaged and missing files are reissued under the same CA key, and damage to that key names its file', (t) => {
+  const directory = new FleetDirectory(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-fleet-')), 'fleet.json'));
+  t.teardown(() => rmSync(directory.directory, { recursive: true }));
+  const ensure = () =>
+    ensureFleetCertificates(directory, fleet, { clock: new ManualClock(), random: new SystemRandom() });
+  ensure();
+  const authority = new X509Certificate(directory.secret('ca'));
+  for (const name of ['certificate', 'key', 'ca'] as const)
+    for (const text of ['', directory.secret(name).slice(0, 90), undefined]) {
+      if (text === undefined) rmSync(directory.path(name));
+      else directory.writeSecret(name, text);
+      t.deepEqual(findReissuable(directory), [directory.path(name)]);
+      t.false(hasInvalidCertificate(directory, new ManualClock().now()));
+      t.deepEqual([ensure(), ensure(), findReissuable(directory)], [true, false, []]);
+      t.true(new X509Certificate(directory.secret('certificate')).verify(authority.publicKey));
+    }
+  directory.writeSecret('caKey', '');
+  t.false(ensure(), 'the machine runs for as long as it needs no certificate');
+  const message = /ca\.key is missing or damaged: copy it/;
+  t.regex(describeDamagedCa(directory, fleet)!, message);
+  directory.writeSecret('ca', '');
+  t.throws(ensure, { message });
+  t.regex(describeDamagedCa(directory, { ...fleet, machine: 'w1' })!, /ca\.crt is missing or damaged/);
 });
