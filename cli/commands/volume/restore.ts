@@ -1,6 +1,6 @@
 /** `troupe volume restore`. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
-import type { TransferClaim, VolumeTransferSpec } from '../../../schemas/backups/volume-transfer.js';
+import type { TransferClaim, TransferVolume, VolumeTransferSpec } from '../../../schemas/backups/volume-transfer.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
@@ -68,12 +68,17 @@ function specOf(
 async function restore(client: ClusterClient, namespace: string, spec: VolumeTransferSpec): Promise<void> {
   const { status } = await runTransfer(client, namespace, spec);
   stdout.line(`${status?.message}.`);
-  for (const { claim, oldNode, volume } of status?.volumes ?? []) {
-    const remove = `run \`${followUpLine('k', ['delete', 'pvc', claim, '-n', namespace])}\``;
-    stdout.line(
-      oldNode
-        ? `Unless node ${oldNode} is lost, it keeps the replaced data of ${claim} for 24 hours. To undo this, scale the workload to 0, ${remove}, and undelete its most recently deleted volume other than ${volume} that \`${followUpLine('volume', ['list', '--deleted', '-n', namespace])}\` shows.`
-        : `To undo this, ${remove}.`,
-    );
-  }
+  for (const restored of status?.volumes ?? []) stdout.line(describeUndo(namespace, restored, status?.node));
+}
+
+/** After a restore on another node, the replaced data and the restored data have the same volume name. */
+export function describeUndo(
+  namespace: string,
+  { claim, oldNode, volume }: Pick<TransferVolume, 'claim' | 'oldNode' | 'volume'>,
+  node: string | undefined,
+): string {
+  const remove = `run \`${followUpLine('k', ['delete', 'pvc', claim, '-n', namespace])}\``;
+  if (!oldNode) return `To undo this, ${remove}.`;
+  const choice = oldNode === node ? `other than ${volume}` : `on node ${oldNode}`;
+  return `Unless node ${oldNode} is lost, it keeps the replaced data of ${claim} for 24 hours. To undo this, scale the workload to 0, ${remove}, and undelete its most recently deleted volume ${choice} that \`${followUpLine('volume', ['list', '--deleted', '-n', namespace])}\` shows.`;
 }
