@@ -98,7 +98,11 @@ function planRestore(views: BackupViews, transfer: VolumeTransfer, siblings: rea
     );
   const node = transfer.spec.node ?? candidates![0]!;
   for (const name of oldNodes)
-    assertReady(views, name, `, and may still write: if it is lost, run \`troupe machines remove ${name}\` first`);
+    assertReady(
+      views,
+      name,
+      `, and may still write: if it is off, first run \`troupe machines release ${name}\`, or \`troupe machines remove ${name}\` if it is lost for good`,
+    );
   assertReady(views, node);
   const apart = siblings.find((key) => isAlive(nodeOf(key)) && nodeOf(key) !== node);
   if (apart)
