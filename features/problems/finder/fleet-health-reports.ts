@@ -38,7 +38,8 @@ export async function findFleetFaults(scope: ProblemScope, nowMs: number): Promi
 /** One problem for each machine or store server. A fault that only one check has seen may be a restart. */
 function reportFaults({ faults, voters, timeMs, faultsSinceMs = timeMs }: PublishedHealth): Report[] {
   if (timeMs - faultsSinceMs < PUBLISH_HEALTH_EVERY_MS) return [];
-  const needed = Object.keys(voters).filter((name) => voters[name]!.verdict !== 'safe');
+  const silent = faults.filter(({ part }) => part === 'machine').map(({ machine }) => machine);
+  const needed = Object.keys(voters).filter((name) => voters[name]!.verdict !== 'safe' && !silent.includes(name));
   const warning = needed.length > 0 ? ` Do not switch off ${needed.join(' or ')}.` : '';
   return Array.from(
     Map.groupBy(faults, ({ machine, part }) => machine ?? part),

@@ -48,3 +48,9 @@ test('a record that is missing, stale or from the future calls no machine safe',
   t.is(verdicts(undefined, NOW_MS), 'unknown,unknown');
   for (const sign of [1, -1]) t.is(verdicts(degraded, NOW_MS + sign * 2 * HEALTH_STALE_MS), 'unknown,unknown');
 });
+
+test('a machine that is down is not among the nodes to keep on', async (t) => {
+  const faults = [{ machine: 'm2', part: 'machine', message: 'm2 does not respond', fix: 'start it' }];
+  const voters = { m1: degraded.voters['m1'], m2: degraded.voters['m1'] };
+  t.regex((await problemsOf({ ...degraded, faults, voters })).join(), /Do not switch off m1\.$/);
+});
