@@ -7,6 +7,7 @@ import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
 import { hasCondition, isTerminating } from './stack-objects.js';
 import { JOB_HASH, PROJECT_DIRECTORY, templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
+import { claimUpdateOf } from './claim-update.js';
 import { lacksRoom } from './address-steps.js';
 import { POD_SETTINGS } from '../../schemas/stacks/pod-settings.js';
 import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
@@ -40,6 +41,7 @@ export async function planStep(
   live: KubeObject | undefined,
   mustComplete = false,
 ): Promise<Step> {
+  if (live && object.kind === CLAIM) return planClaim(api, object, live);
   const action = await actionFor(api, object, live, mustComplete);
   if (action === 'replace' || action === 'rerun') {
     // The object that it replaces still counts against quotas and holds its ports.
@@ -50,6 +52,14 @@ export async function planStep(
   if (action === 'start') return { object, action: 'update', live, isStart: true };
   const hasNewRecords = RECORDS.some((key) => object.metadata.annotations?.[key] !== live?.metadata.annotations?.[key]);
   return { object, action: action === 'keep' && hasNewRecords ? 'annotate' : action, live };
+}
+
+/** A claim is never replaced. */
+async function planClaim(api: StackApi, object: Manifest, live: KubeObject): Promise<Step> {
+  const update = claimUpdateOf(object, live);
+  if (!update) return { object, action: 'keep', live };
+  await api.apply(update, true);
+  return { object: update, action: 'update', live };
 }
 
 async function actionFor(
@@ -64,8 +74,6 @@ async function actionFor(
     });
     return 'create';
   }
-  // A claim is never replaced, and keeps the size and class that it has.
-  if (object.kind === CLAIM) return 'keep';
   if (isTerminating(live)) return 'replace';
   if (object.kind === 'Job') return actionForJob(object, live, mustComplete);
   try {
