@@ -1,6 +1,7 @@
 /** Writes a rollback. The history changes last, so that an interrupted rollback can be repeated. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { HistoryStore } from './history-store.js';
+import { applyWithKeptAnnotations, keepAnnotations } from './kept-annotations.js';
 import { planStep, type Step } from './plan-step.js';
 import type { RestoredObject, RollbackPlan } from './rollback-plan.js';
 import type { StackApi } from './stack-api.js';
@@ -34,8 +35,11 @@ export async function applyRollback(
     return names.size > 0 ? withReferences(object, (id) => names.get(id)) : object;
   };
   const objects = await Promise.all(plan.restored.map(withCopies));
+  await keepAnnotations(api, [...plan.removed, ...replaced]);
   await remove([...plan.removed.filter(goesFirst), ...replaced]);
-  await Promise.all(objects.filter((object) => !isWorkload(object)).map((object) => api.apply(object)));
+  await Promise.all(
+    objects.filter((object) => !isWorkload(object)).map((object) => applyWithKeptAnnotations(api, object)),
+  );
   const applied = await Promise.all(objects.filter(isWorkload).map((object) => api.apply(object)));
   const finished = new Set(plan.restored.filter(({ wasFinished }) => wasFinished).map(({ object }) => idOf(object)));
   const started = applied.filter((workload) => !finished.has(idOf(workload)));

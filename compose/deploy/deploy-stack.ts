@@ -23,6 +23,7 @@ import { findTakenPorts } from './taken-ports.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { HistoryStore } from './history-store.js';
+import { keepAnnotations } from './kept-annotations.js';
 import { ImageVolumes } from './image-volumes.js';
 import { tagOwnBuilds } from './build-owners.js';
 import { collectOldBuilds } from './old-builds.js';
@@ -209,6 +210,8 @@ async function carryOut(plan: Plan, context: RolloutContext): Promise<RolloutRes
   await applyShared(context, plan.shared);
   const result = await new Rollout(plan.services, context).run();
   if (result.outcome !== 'done') return result;
+  for (const id of await keepAnnotations(api, plan.pruned))
+    reporter.warn(`${id} keeps the annotations of a removed domain. Other domains do not get its password or limits`);
   await Promise.all(plan.pruned.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
   return result;
 }

@@ -21,6 +21,7 @@ import { imageNodeOf } from './build-images.js';
 import type { Docker } from './docker-command.js';
 import { ImageVolumes } from './image-volumes.js';
 import { INSPECTION } from './inspect-on-node.js';
+import { keepAnnotations } from './kept-annotations.js';
 import { claimData, discardData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
 import { findClaimSupport, isDistributed } from './claim-support.js';
 import { lockName } from './stack-lock.js';
@@ -101,6 +102,7 @@ export async function removeStack(
   else if (losses.length > 0)
     throw new StackError(`cannot remove stack ${stack} and keep its data; nothing was changed`, losses);
 
+  const keptAnnotations = await keepAnnotations(api, deleted, dryRun);
   if (!dryRun) {
     // Also before a deletion, because the data of a claim can be brought back.
     await claimData(api, unclaimed, deadlineMs);
@@ -115,7 +117,7 @@ export async function removeStack(
   if (!ownNamespace || keptClaims.length > 0) return { deleted, keptClaims, foreign: [] };
   // Nodes give data without a claim only to pods of the same Namespace object.
   const foreign = [
-    ...(await findForeign(api, stack, deleted)),
+    ...new Set([...keptAnnotations, ...(await findForeign(api, stack, deleted))]),
     ...(volumes ? [] : [...unclaimed.map(describeData), ...unknown]),
   ];
   if (foreign.length > 0) return { deleted, keptClaims, foreign };

@@ -2,6 +2,7 @@
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { completedPatch, deployedPatch, STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
 import type { ServiceDependency } from '../convert/conversion.js';
+import { applyWithKeptAnnotations, keepAnnotations } from './kept-annotations.js';
 import type { ServicePlan } from './plan.js';
 import type { Step } from './plan-step.js';
 import type { ServiceObserver, ServiceState } from './service-observer.js';
@@ -39,8 +40,11 @@ const REMINDER_MS = 15_000;
 async function applyStep({ api, watched, deadlineMs }: RolloutContext, step: Step): Promise<KubeObject> {
   if (step.action === 'keep') return step.live!;
   if (step.action === 'update' && step.patch) return api.patch(step.live!, step.patch);
-  if (step.action === 'replace' || step.action === 'rerun') await watched.delete([step.live!], deadlineMs);
-  return api.apply(step.object);
+  if (step.action === 'replace' || step.action === 'rerun') {
+    await keepAnnotations(api, [step.live!]);
+    await watched.delete([step.live!], deadlineMs);
+  }
+  return applyWithKeptAnnotations(api, step.object);
 }
 
 /** Stable addresses come last, so that they use no quota that another Service needs. */

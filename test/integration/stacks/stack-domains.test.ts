@@ -31,6 +31,24 @@ on('a domain belongs to one stack until that drops it, and a missing add-on is r
   t.regex(await k.fails('get namespace second'), /NotFound/);
 });
 
+on('a domain returns with its annotations after a removal, a change and a rollback', async (t, { troupe }) => {
+  const [stack, k] = [new StackCli(troupe.kubeconfig), troupe.kubectl.in('guarded')];
+  const key = 'nginx.ingress.kubernetes.io/whitelist-source-range';
+  const readRule = async (): Promise<unknown> => (await k.get('ingress domain.e.example')).metadata.annotations[key];
+  await stack.deploy('guarded', site('e.example'));
+  await k.ok(`annotate ingress domain.e.example ${key}=10.0.0.0/8`);
+  t.regex((await stack.ok('rm --volumes guarded')).stdout, /Kept namespace .* ConfigMap\/kept\.domain\.e\.example/);
+  await stack.deploy('guarded', site('e.example'));
+  t.is(await readRule(), '10.0.0.0/8');
+  t.regex(await stack.deploy('guarded', site('e.example')), /^web +unchanged/m);
+  await stack.deploy('guarded', site('typo.example'));
+  await stack.ok('rollback guarded');
+  t.is(await readRule(), '10.0.0.0/8');
+  await k.ok(`annotate ingress domain.e.example ${key}-`);
+  await stack.ok('rm guarded');
+  t.regex(await k.fails('get namespace guarded'), /NotFound/);
+});
+
 on('an editor learns that another namespace has the domain', async (t, { troupe }) => {
   await new StackCli(troupe.kubeconfig).deploy('holder', site('b.example'));
   await troupe.kubectl.ok('create namespace team');
