@@ -26,13 +26,17 @@ export interface BackupItem extends InventoryItem {
 
 const HOUR_MS = 3_600_000;
 
-export async function checkContents(source: InventorySource, target: OpenTarget): Promise<BackupItem[]> {
+export async function checkContents(
+  source: InventorySource,
+  target: OpenTarget,
+  inventory: readonly InventoryItem[] = takeInventory(source),
+): Promise<BackupItem[]> {
   const records = new Map(source.records.map((record) => [keyOfObject(record), record.status]));
   const uids = new Map(source.claims.map((claim) => [keyOfObject(claim), claim.metadata.uid]));
   const items: BackupItem[] = [];
   const show = progressPrinter();
   let count = 0;
-  for (const item of takeInventory(source)) {
+  for (const item of inventory) {
     const { snapshots = [], expired = [] } = records.get(keyOf(item.namespace, item.name)) ?? {};
     const named = snapshots.findLast(({ targetId }) => targetId === target.id);
     // A snapshot of release 0.2.0 does not say whose it is.

@@ -4,12 +4,17 @@ import type { InventorySource } from '../../../schemas/backups/inventory.js';
 import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
 import type { BackupItem } from '../backup/backup-contents.js';
 import { Holds } from '../backup/host-paths/holds.js';
-import { planHolds } from '../backup/host-paths/plan-holds.js';
+import { hasData as hasFiles, planHolds } from '../backup/host-paths/plan-holds.js';
+import { describeUnused, findReasonToLeave } from '../backup/host-paths/unused-host-paths.js';
 import type { RecoveryJournal } from './recovery-journal.js';
 
 interface RecoveryStart {
   readonly source: InventorySource;
   readonly items: readonly BackupItem[];
+  /** The backed-up host paths that no workload mounts. */
+  readonly unused: readonly BackupItem[];
+  /** The nodes of a fleet whose place this machine takes. */
+  readonly replaced: readonly string[];
   readonly workers: readonly string[];
   /** A simulated node is for drills, perhaps beside the original, whose host paths it must not touch. */
   readonly isSimulated: boolean;
@@ -35,11 +40,37 @@ function findHostPathUsers(items: readonly BackupItem[]): Record<string, string[
   return Object.fromEntries(Array.from(byNode, ([node, own]) => [node, own.flatMap(usersOf)]));
 }
 
+/** Returns the unused host paths that the recovery handles like the others, and a line for each of the rest. */
+function planUnused(
+  cluster: LocalCluster,
+  { items, unused, replaced }: RecoveryStart,
+): { included: BackupItem[]; kept: Record<string, string> } {
+  const isReplaced = (node: string): boolean => !cluster.fleet || replaced.includes(node);
+  const facts = { items: [...items, ...unused], isReplaced, hasData: hasFiles };
+  const included: BackupItem[] = [];
+  const kept: Record<string, string> = {};
+  for (const item of unused) {
+    const { namespace, name: path } = item;
+    const reason = findReasonToLeave(item, facts);
+    if (reason === undefined) included.push(item);
+    else
+      kept[keyOf(namespace, path)] = describeUnused(
+        item,
+        item.flaw ?? reason,
+        new Holds(cluster).commandFor({ namespace, path }),
+      );
+  }
+  return { included, kept };
+}
+
 /** Holds the host paths, and returns what the journal needs for the later steps. */
 export function beginRecovery(
   cluster: LocalCluster,
-  { source, items, workers, isSimulated }: RecoveryStart,
-): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods' | 'hostPathUsers' | 'maybeMoved'> {
+  start: RecoveryStart,
+): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods' | 'hostPathUsers' | 'maybeMoved' | 'kept'> {
+  const { source, workers, isSimulated } = start;
+  const { included, kept } = planUnused(cluster, start);
+  const items = [...start.items, ...included];
   const holds = new Holds(cluster);
   holds.replaceAll(isSimulated ? [] : planHolds({ items, volumes: source.volumes, workers, holds }));
   const pods = source.workloads.filter(({ kind }) => kind === 'Pod');
@@ -51,6 +82,7 @@ export function beginRecovery(
     flawed: (isSimulated ? items.map(asSimulated) : items).filter((item) => item.flaw && hasData(item)),
     barePods: pods.filter(isBarePod),
     maybeMoved: items.flatMap(({ namespace, name, mayHaveMoved }) => (mayHaveMoved ? keyOf(namespace, name) : [])),
-    hostPathUsers: workers.length > 0 ? findHostPathUsers(items) : {},
+    hostPathUsers: workers.length > 0 ? findHostPathUsers(start.items) : {},
+    kept,
   };
 }

@@ -38,6 +38,7 @@ import { checkContents, describeContents } from '../backup/backup-contents.js';
 import { beginRecovery } from './begin-recovery.js';
 import { concludeSourceRun } from './conclude-run.js';
 import { type HostPathOptions, HostPathRestorer } from '../backup/host-paths/host-path-restorer.js';
+import { findUnusedHostPaths } from '../backup/host-paths/unused-host-paths.js';
 import { findOwnNodeName } from '../backup/own-node.js';
 import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
 import { type RestoreFileOptions, restoreFile } from './restore-file.js';
@@ -135,7 +136,8 @@ async function restoreObjects(
       );
     const source = readSource(inScratch(''), target.id);
     const items = await checkContents(source, target);
-    for (const line of describeContents(items, Date.now())) progress.print(line);
+    const unused = await checkContents(source, target, findUnusedHostPaths(source, items));
+    for (const line of describeContents([...items, ...unused], Date.now())) progress.print(line);
     const nodes = await announceNodes(metadata, options);
     const beforeStart = (data: string) => {
       const [from, to] = [inScratch(MANIFESTS_DIRECTORY), path.join(data, MANIFESTS_DIRECTORY)];
@@ -145,6 +147,8 @@ async function restoreObjects(
       const remaining = beginRecovery(cluster, {
         source,
         items,
+        unused,
+        replaced: nodes.replaced,
         isSimulated,
         workers: [...nodes.workers, ...nodes.siteNodes],
       });

@@ -15,7 +15,7 @@ interface HoldFacts {
 }
 
 /** A placeholder such as `.gitkeep` is not data. */
-function hasData(path: string): boolean {
+export function hasData(path: string): boolean {
   try {
     return readdirSync(path).some((name) => !/^\.(git)?keep$|^\.gitignore$|^lost\+found$/.test(name));
   } catch (error) {

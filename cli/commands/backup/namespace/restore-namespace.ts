@@ -25,6 +25,7 @@ import {
   type TargetOptions,
 } from '../open-target.js';
 import { sourceOf } from '../read-inventory.js';
+import { findUnusedHostPaths } from '../host-paths/unused-host-paths.js';
 import { checkContents, describeContents } from '../backup-contents.js';
 import { type HostPathOptions, HostPathRestorer } from '../host-paths/host-path-restorer.js';
 import { Holds } from '../host-paths/holds.js';
@@ -82,7 +83,8 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       options.node,
       remarks,
     );
-    const items = await checkContents(sourceOf(objects, target.id), target);
+    const source = sourceOf(objects, target.id);
+    const items = await checkContents(source, target);
     const cluster = findLocalCluster(options);
     const restorer = new HostPathRestorer(target, options, cluster?.data);
     const hostPaths = new RestoredHostPaths(
@@ -96,6 +98,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       isCopy,
       remarks,
     );
+    if (!isCopy) hostPaths.noteUnused(findUnusedHostPaths(source, items));
     hostPaths.stopWorkloads(drafts, remarks);
     await hostPaths.movePins(drafts, remarks);
     stderr.line(

@@ -9,6 +9,7 @@ import { describeKept, type HostPathRestorer } from '../host-paths/host-path-res
 import { findObstacle } from '../host-paths/restore-host-path.js';
 import { movedPins } from '../move-pins.js';
 import { planHolds } from '../host-paths/plan-holds.js';
+import { describeUnused } from '../host-paths/unused-host-paths.js';
 import { listItems } from '../list-items.js';
 import type { Remarks } from './copied-objects.js';
 import { nameOf } from './restored-objects.js';
@@ -25,6 +26,8 @@ export class RestoredHostPaths {
   readonly #obstacles = new Map<BackupItem, string>();
   /** How each stopped workload is started. */
   readonly #starts: string[] = [];
+  /** How each backed-up host path without a workload is restored. */
+  readonly #unused: string[] = [];
 
   constructor(
     private readonly client: ClusterClient,
@@ -51,6 +54,10 @@ export class RestoredHostPaths {
         if (flaw) risks.push(`${subject}, which gets older data, from ${snapshot.time}: ${flaw}`);
       }
     }
+  }
+
+  noteUnused(items: readonly BackupItem[]): void {
+    for (const item of items) this.#unused.push(describeUnused(item, 'no workload mounts it', commandFor(item)));
   }
 
   /**
@@ -92,7 +99,7 @@ export class RestoredHostPaths {
   /** Returns one line for each path that keeps its files, or keeps its pods down. */
   async restore(): Promise<string[]> {
     const { holds } = this;
-    const lines = [...this.#starts];
+    const lines = [...this.#starts, ...this.#unused];
     for (const hold of holds ? planHolds({ items: this.#lacking, volumes: [], workers: [], holds }) : []) {
       holds?.put(hold);
       lines.push(hold.message);
