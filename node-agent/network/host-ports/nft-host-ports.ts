@@ -15,6 +15,7 @@ import { runExecutable } from '../executables.js';
 import { machineRoutes } from '../machine-routes.js';
 import { listeningPorts } from '../services/listening-ports.js';
 import { deleteStaleFlows } from '../services/stale-flows.js';
+import { isAbsentAddress } from './absent-address.js';
 import { addressesOf, hostIpOf, portTableText } from './port-table.js';
 import { publishedPortsOf } from './published-ports.js';
 import type { LoopbackRelay, RelayedPort } from './loopback-relay.js';
@@ -37,6 +38,7 @@ export class NftHostPorts implements HostPorts {
     private readonly table: string,
     private readonly clock: Clock,
     private readonly logger: Logger,
+    private readonly isAbsent: (address: string) => Promise<boolean> = isAbsentAddress,
   ) {}
 
   async assertFree(ports: readonly PortMapping[]): Promise<void> {
@@ -44,6 +46,11 @@ export class NftHostPorts implements HostPorts {
       const name = `${port.hostPort}/${port.protocol}`;
       if (hostIpOf(port) === undefined)
         throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is not a valid IP address`);
+      const [hostIP] = addressesOf(port, []);
+      if (hostIP !== undefined && (await this.isAbsent(hostIP)))
+        throw new Error(
+          `hostPort ${name}: this node does not have the address ${hostIP}: use one of its addresses, or none`,
+        );
       const relayed = this.#relays?.filter((relay) => relay.has(port.hostPort)).map(({ address }) => address) ?? [];
       const addresses = addressesOf(port, machineAddresses()).filter((address) => !relayed.includes(address));
       if ((await listeningPorts(addresses)).has(name))
