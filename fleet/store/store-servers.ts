@@ -8,7 +8,7 @@ import { settleMove } from '../../runtime/snapshots/servers/settle-move.js';
 import { type AddedServer, HOME, type StoreMap, updateMap } from '../../runtime/snapshots/servers/store-map.js';
 import { SCALE_OUT_FORMAT } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { checkOldAddress } from './old-address.js';
+import { checkOldAddress } from '../failover/old-address.js';
 import { copyUsers } from './server-users.js';
 import type { StoreOptions } from './store-access.js';
 import { type StoreSession, withStoreSession } from './store-session.js';

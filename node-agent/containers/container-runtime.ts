@@ -76,7 +76,7 @@ export interface PortMapping {
   readonly hostPort: number;
   readonly containerPort: number;
   readonly protocol: 'TCP' | 'UDP' | 'SCTP';
-  /** The port is served on ::1 too, as Docker does. */
+  /** Set for a stack's port. As in Docker, it is served on ::1 too, and the node must have its `hostIP`. */
   readonly relaysLoopback?: true;
 }
 

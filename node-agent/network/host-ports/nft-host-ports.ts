@@ -47,7 +47,7 @@ export class NftHostPorts implements HostPorts {
       if (hostIpOf(port) === undefined)
         throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is not a valid IP address`);
       const [hostIP] = addressesOf(port, []);
-      if (hostIP !== undefined && (await this.isAbsent(hostIP)))
+      if (port.relaysLoopback && hostIP !== undefined && (await this.isAbsent(hostIP)))
         throw new Error(
           `hostPort ${name}: this node does not have the address ${hostIP}: use one of its addresses, or none`,
         );

@@ -6,8 +6,8 @@ import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import type { RedisStoreOptions } from '../../runtime/snapshots/redis/redis-open.js';
 import { parseServerInfo } from '../../runtime/snapshots/redis/server-info.js';
 import type { AddedServer } from '../../runtime/snapshots/servers/store-map.js';
-import { compareCopies, positionCommand } from '../failover/data-position.js';
-import type { DataPosition } from '../failover/view.js';
+import { compareCopies, positionCommand } from './data-position.js';
+import type { DataPosition } from './view.js';
 
 /** As long as hosts wait for a server. */
 const ANSWER_MAX_MS = 5_000;

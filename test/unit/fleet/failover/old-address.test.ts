@@ -1,5 +1,5 @@
 import test from 'ava';
-import { findRisk, type ServerCopy } from '../../../../fleet/store/old-address.js';
+import { findRisk, type ServerCopy } from '../../../../fleet/failover/old-address.js';
 
 const aCopy = (runId: string, isPrimary: boolean, writes: number): ServerCopy => ({
   runId,
