@@ -12,7 +12,7 @@ import { MemoryHostLeases } from '../../../harness/stage/memory-host-leases.js';
 async function startHosts(names: string) {
   const clock = new ManualClock();
   const leases = new MemoryHostLeases(clock);
-  const buses = new Map([...names].map((name) => [name, new MemoryBus()]));
+  const buses = new Map(names.split('').map((name) => [name, new MemoryBus()]));
   const state = { sides: [names], stalled: '' };
   const hosts = [...buses].map(([host, bus]) => {
     const publish = (subject: string, message: unknown) => {

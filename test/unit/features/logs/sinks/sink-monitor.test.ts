@@ -30,7 +30,7 @@ test('a sink stops being Ready while a batch has no result, and is Ready again a
 function startMonitor(status: object = {}) {
   const clock = new ManualClock();
   const sink = { metadata: { uid: 'a' }, spec: { sources: ['Events'] }, status } as unknown as LogSink;
-  const listeners = { report: (_: object) => {}, events: (_: object[]) => {} };
+  const listeners: Record<'report' | 'events', (message: object) => void> = { report() {}, events() {} };
   const subscribeTo = (name: keyof typeof listeners) => (listener: never) => {
     listeners[name] = listener;
     return () => {};
