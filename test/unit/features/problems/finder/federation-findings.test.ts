@@ -8,15 +8,15 @@ const MINUTE = 60_000;
 
 /** Reports the updated pods of three, one report a minute. Returns the minute from which the result is a problem. */
 function stuckFrom(type: string, reports: readonly number[], strategy = 'RollingUpdate'): number[] {
-  let workload = { metadata: { name: 'db', namespace: 'shop' }, spec: { updateStrategy: { type: strategy } } };
+  let workload: object = { metadata: { name: 'db', namespace: 'shop' }, spec: { updateStrategy: { type: strategy } } };
   for (const [minute, updated] of reports.entries()) {
     const isComplete = updated === 3;
     const available = isComplete ? 3 : 2;
     const members = [{ isObserved: true, desired: 3, replicas: 3, updated, ready: available, available, isComplete }];
     const report = { desired: 3, members, unplaced: 0, isComplete, problems: [], nowMs: START_MS + minute * MINUTE };
-    workload = { ...workload, ...{ status: workloadStatusOf(type, workload as never, report as never) } };
+    workload = { ...workload, status: workloadStatusOf(type, workload as never, report as never) };
   }
-  const findings = withPropagation(() => [])(workload as unknown as KubeObject);
+  const findings = withPropagation(() => [])(workload as KubeObject);
   return findings.map(({ sinceMs, graceMs = 0 }) => (sinceMs + graceMs - START_MS) / MINUTE);
 }
 
