@@ -132,6 +132,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     change: /^LogSink central status\.(lagSeconds|pendingBytes|conditions\.0\.\w+)$/,
   },
   {
+    by: 'a sink has a new field for the Events that only a host holds',
+    change:
+      /^(LogSink central status\.heldEvents|CustomResourceDefinition logsinks\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.(heldEvents|lostEvents\.description)))$/,
+  },
+  {
     by: 'a receiver has a new field for the alerts that it could not post',
     change:
       /^(AlertReceiver on-call status\.unposted|CustomResourceDefinition alertreceivers\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.unposted))$/,

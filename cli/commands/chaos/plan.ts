@@ -72,8 +72,6 @@ export function parsePlan(file: Uint8Array | string): Plan {
   const defaultMs = faultsMs + (steadyState ? observeMs : 0);
   const forMs = plan['for'] === undefined ? defaultMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);
-  const shortened = describeShortenedStep({ steps, forMs });
-  if (steadyState && shortened !== undefined) throw new ChaosError(shortened);
   if (plan['name'] !== undefined && !steadyState) throw new ChaosError('name applies only to a plan with steadyState');
   if (plan['namespace'] !== undefined && !steadyState && !actionsOf({ steps, rates }).some(targetsPods))
     throw new ChaosError('namespace applies only to a plan that has steadyState or faults in pods');

@@ -110,7 +110,7 @@ real('a custom type keeps its objects when its shard count changes, and bad coun
   t.regex((await shards('set', 'jobs.batch', '8')).stdout, /Warning: jobs.batch have fewer shards/);
   await shards('set', 'jobs.batch', '16');
   await t.throwsAsync(shards('set', type, '3'), { message: /"3" is not a valid shard count/ });
-  await t.throwsAsync(shards('set', 'widgets', '4'), { message: /the cluster has no type "widgets"/ });
+  await t.throwsAsync(shards('set', 'gadgets', '4'), { message: /the cluster has no type "gadgets"/ });
 });
 
 real('a killed actor and shard recover, with a restart count and a newer epoch', async (t) => {

@@ -91,6 +91,8 @@ test('a plan without a steady state waits for its message faults, or reports tha
     describeShortenedStep(parsePlan(`for: 20s\n${steps}`))!,
     /ends "drop heads .*" early: set it to at least 21s/,
   );
+  const experiment = 'for: 2s\nsteadyState: [{ ready: a/b }]\nsteps: [{ do: isolate pod a --for 60s }]';
+  t.regex(describeShortenedStep(parsePlan(experiment))!, /ends "isolate .*" early/);
 });
 
 const refusals: readonly [string, RegExp][] = [
@@ -108,7 +110,6 @@ const refusals: readonly [string, RegExp][] = [
   ['steps: [{ after: 1s }]', /do is missing/],
   ['rates: [{ every: 5s, do: kill host h1 }]', /a plan with rates needs a duration/],
   ['for: 5s\nsteps: [{ after: 6s, do: kill host h1 }]', /the steps take longer/],
-  ['for: 2s\nsteadyState: [{ ready: a/b }]\nsteps: [{ do: isolate pod a --for 60s }]', /ends "isolate .*" early/],
   ['for: 3000m\nsteps: [{ do: kill host h1 }]', /for must be at most 60 minutes/],
   ['load: { writesPerSecond: "20" }\nsteps: [{ do: kill host h1 }]', /writesPerSecond must be a number without quotes/],
   ['for: [', /the plan is not valid YAML/],
