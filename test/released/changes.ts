@@ -133,8 +133,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   },
   {
     by: 'a sink has a new field for the Events that only a host holds',
-    change:
-      /^(LogSink central status\.heldEvents|CustomResourceDefinition logsinks\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.(heldEvents|lostEvents\.description)))$/,
+    change: /^LogSink central status\.heldEvents$/,
   },
   {
     by: 'a receiver has a new field for the alerts that it could not post',
