@@ -63,7 +63,7 @@ export async function manyObjects(say: (text: string) => void): Promise<readonly
       {
         name: `Time from a restart to the first list page, ${name}, one day old`,
         value: ms(median(aged.servedMs)),
-        note: 'the change log no longer contains the objects',
+        note: 'the objects are older than the change log',
       },
     ];
   } finally {
