@@ -1,7 +1,7 @@
 /** Writes a rollback. The history changes last, so that an interrupted rollback can be repeated. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { HistoryStore } from './history-store.js';
-import { applyWithKeptAnnotations, keepAnnotations } from './kept-annotations.js';
+import { applyWithKeptAnnotations, keepAnnotations, passOnAnnotations } from './kept-annotations.js';
 import { planStep, type Step } from './plan-step.js';
 import type { RestoredObject, RollbackPlan } from './rollback-plan.js';
 import type { StackApi } from './stack-api.js';
@@ -36,6 +36,7 @@ export async function applyRollback(
   };
   const objects = await Promise.all(plan.restored.map(withCopies));
   await keepAnnotations(api, [...plan.removed, ...replaced]);
+  await passOnAnnotations(api, plan.removed, steps);
   await remove([...plan.removed.filter(goesFirst), ...replaced]);
   await Promise.all(
     objects.filter((object) => !isWorkload(object)).map((object) => applyWithKeptAnnotations(api, object)),

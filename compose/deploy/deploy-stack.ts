@@ -23,7 +23,7 @@ import { findTakenPorts } from './taken-ports.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { HistoryStore } from './history-store.js';
-import { keepAnnotations } from './kept-annotations.js';
+import { keepAnnotations, passOnAnnotations } from './kept-annotations.js';
 import { ImageVolumes } from './image-volumes.js';
 import { tagOwnBuilds } from './build-owners.js';
 import { collectOldBuilds } from './old-builds.js';
@@ -207,11 +207,14 @@ async function carryOut(plan: Plan, context: RolloutContext): Promise<RolloutRes
   const first = plan.pruned.filter(goesFirst);
   if (first.length > 0) reporter.progress(`removing ${first.map(idOf).join(', ')}`);
   await watched.delete(first, deadlineMs);
+  const steps = [...plan.shared, ...plan.services.flatMap((service) => service.steps)];
+  for (const id of await passOnAnnotations(api, plan.pruned, steps))
+    reporter.warn(`${id} gets the annotations, such as a password, of the domain that it replaces`);
   await applyShared(context, plan.shared);
   const result = await new Rollout(plan.services, context).run();
   if (result.outcome !== 'done') return result;
   for (const id of await keepAnnotations(api, plan.pruned))
-    reporter.warn(`${id} keeps the annotations of a removed domain. Other domains do not get its password or limits`);
+    reporter.warn(`${id} keeps the annotations of a removed domain, such as a password, until the domain returns`);
   await Promise.all(plan.pruned.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
   return result;
 }

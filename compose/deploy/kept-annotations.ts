@@ -1,6 +1,7 @@
 /**
  * Users protect a domain by annotating its Ingress. A ConfigMap keeps these annotations while the Ingress is deleted,
- * so that the domain never returns without them. It lacks the stack's labels, so no command prunes or removes it.
+ * so that the domain never returns without them, under its old name or a new one. It lacks the stack's labels, so no
+ * command prunes or removes it.
  */
 import { CLUSTER_ISSUER } from '../../schemas/domains/issuance.js';
 import { HUB_ONLY_ANNOTATION } from '../../schemas/federation/federated-namespace.js';
@@ -8,8 +9,10 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { STATE_PREFIX } from '../../schemas/meta/state-annotations.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import type { Manifest } from '../convert/conversion.js';
+import type { Step } from './plan-step.js';
 import type { StackApi } from './stack-api.js';
-import { idOf } from './stack-objects.js';
+import { idOf, serviceOf } from './stack-objects.js';
+import { isIngress } from './taken-domains.js';
 
 type Annotations = Readonly<Record<string, string>>;
 
@@ -25,6 +28,32 @@ const isGenerated = (key: string): boolean =>
 const addedTo = (ingress: KubeObject | undefined): Annotations =>
   Object.fromEntries(Object.entries(ingress?.metadata.annotations ?? {}).filter(([key]) => !isGenerated(key)));
 
+const readAdded = async (api: StackApi, ingress: KubeObject): Promise<Annotations> =>
+  addedTo((await api.find('Ingress', ingress.metadata.name)) ?? ingress);
+
+/** Throws if the name belongs to a ConfigMap that `keep` did not write. */
+async function findKept(api: StackApi, ingress: Manifest | KubeObject): Promise<KubeObject | undefined> {
+  const kept = await api.find('ConfigMap', keptNameOf(ingress));
+  if (!kept || kept.metadata.annotations?.[HUB_ONLY_ANNOTATION] === 'true') return kept;
+  throw new Error(
+    `ConfigMap ${kept.metadata.name} has a name that is reserved for the domain's annotations: rename it`,
+  );
+}
+
+/** Returns the ID of the ConfigMap. */
+async function keep(
+  api: StackApi,
+  ingress: Manifest | KubeObject,
+  added: Annotations,
+  isDryRun = false,
+): Promise<string> {
+  const metadata = { name: keptNameOf(ingress), labels: {}, annotations: { [HUB_ONLY_ANNOTATION]: 'true' } };
+  const kept = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { annotations: JSON.stringify(added) } };
+  await findKept(api, ingress);
+  await api.apply(kept, isDryRun);
+  return idOf(kept);
+}
+
 /** Call before deleting `objects`. Returns the IDs of the ConfigMaps that it writes. Idempotent. */
 export async function keepAnnotations(
   api: StackApi,
@@ -32,13 +61,30 @@ export async function keepAnnotations(
   isDryRun = false,
 ): Promise<string[]> {
   const ids: string[] = [];
-  for (const ingress of objects.filter(({ kind }) => kind === 'Ingress')) {
-    const added = addedTo((await api.find('Ingress', ingress.metadata.name)) ?? ingress);
+  for (const ingress of objects.filter(isIngress)) {
+    const added = await readAdded(api, ingress);
+    if (Object.keys(added).length > 0) ids.push(await keep(api, ingress, added, isDryRun));
+  }
+  return ids;
+}
+
+/**
+ * Call before carrying out `steps`. A new domain gets the annotations of the domains that its service loses at the same
+ * time. Returns the IDs of the Ingresses that get some. Idempotent.
+ */
+export async function passOnAnnotations(
+  api: StackApi,
+  removed: readonly KubeObject[],
+  steps: readonly Pick<Step, 'action' | 'object'>[],
+): Promise<string[]> {
+  const ids: string[] = [];
+  for (const { object: ingress } of steps.filter(({ action, object }) => action === 'create' && isIngress(object))) {
+    const earlier = removed.filter((one) => isIngress(one) && serviceOf(one) === serviceOf(ingress));
+    const added: Annotations = Object.assign({}, ...(await Promise.all(earlier.map((one) => readAdded(api, one)))));
     if (Object.keys(added).length === 0) continue;
-    const metadata = { name: keptNameOf(ingress), labels: {}, annotations: { [HUB_ONLY_ANNOTATION]: 'true' } };
-    const kept = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { annotations: JSON.stringify(added) } };
-    await api.apply(kept, isDryRun);
-    ids.push(idOf(kept));
+    const own = await findKept(api, ingress);
+    await keep(api, ingress, { ...(own && readKept(own)), ...added });
+    ids.push(idOf(ingress));
   }
   return ids;
 }
@@ -57,7 +103,7 @@ function readKept(kept: KubeObject): Annotations {
 
 /** Applies any object. An Ingress has its kept annotations from its first write on. Idempotent. */
 export async function applyWithKeptAnnotations(api: StackApi, object: Manifest): Promise<KubeObject> {
-  const kept = object.kind === 'Ingress' ? await api.find('ConfigMap', keptNameOf(object)) : undefined;
+  const kept = isIngress(object) ? await findKept(api, object) : undefined;
   if (!kept) return api.apply(object);
   const { apiVersion, kind, metadata } = object;
   // After an interruption, the Ingress may exist and have newer values.
