@@ -9,6 +9,8 @@ import { podCgroupPath } from '../cgroups/cgroup-paths.js';
 import { mountPoints } from './mounts.js';
 
 const CGROUPS = '/sys/fs/cgroup';
+/** The engine may run in a virtual machine with its own clock. */
+const CLOCK_SKEW_MAX_MS = 2_000;
 
 const readOrNothing = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
 
@@ -22,12 +24,12 @@ export async function findProcessesOfPod(cgroup: string): Promise<string[]> {
   return texts.flatMap((text) => text.split('\n', 1)).flatMap((pid) => (pid ? `/proc/${pid}` : []));
 }
 
-/** False if the processes' mounts cannot be inspected, as without root. `mountPaths` are paths in their containers. */
+/** Undefined if the processes' mounts cannot be inspected, as without root. `mountPaths` are paths in their containers. */
 export async function hasReplacedMount(
   path: string,
   mountPaths: readonly string[],
   processes: readonly string[],
-): Promise<boolean> {
+): Promise<boolean | undefined> {
   const mounted: string[] = [];
   for (const process of processes) {
     const points = mountPoints(await readOrNothing(join(process, 'mountinfo')));
@@ -35,8 +37,15 @@ export async function hasReplacedMount(
       mounted.push(...(await identify(join(process, 'root', point))));
   }
   const [current] = await identify(path);
+  if (current === undefined || mounted.length === 0) return undefined;
   // Another container may have another volume at the same path.
-  return current !== undefined && mounted.length > 0 && !mounted.includes(current);
+  return !mounted.includes(current);
+}
+
+/** A container cannot have mounted what was created after its start. This needs no root, but misses an older directory. */
+export async function isCreatedAfter(path: string, startedAtMs: number): Promise<boolean> {
+  const found = await stat(path).catch(() => undefined);
+  return found !== undefined && found.birthtimeMs > startedAtMs + CLOCK_SKEW_MAX_MS;
 }
 
 /** Returns the device and inode of a file, or nothing. */

@@ -3,7 +3,8 @@ import { lstat, realpath } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { podCgroupParent } from '../../../node-agent/cgroups/cgroup-parent.js';
 import { qosOf } from '../../../node-agent/pod/oom-score.js';
-import { findProcessesOfPod, hasReplacedMount } from '../../../node-agent/volumes/replaced-mounts.js';
+import type { PodWorker } from '../../../node-agent/pod/pod-worker.js';
+import { findProcessesOfPod, hasReplacedMount, isCreatedAfter } from '../../../node-agent/volumes/replaced-mounts.js';
 import { isWithin, normalizePath } from '../../../schemas/backups/host-paths.js';
 import type { HostPathState, SnapshotRequest } from '../../../schemas/messages/backup-jobs.js';
 import type { Pod } from '../../../schemas/meta/object.js';
@@ -11,6 +12,11 @@ import type { JobContext, JobHandler } from '../node/job-context.js';
 import type { LocalVolume } from './pause-pods.js';
 
 type Volume = SnapshotRequest['volumes'][number];
+
+interface WritableMount {
+  readonly container: string;
+  readonly mountPath: string;
+}
 
 const REPLACED =
   'it was replaced while a pod had mounted it, and the pod still writes to the old one: move that back, or copy its data and restart the pod';
@@ -45,23 +51,36 @@ async function inspect(path: string, target: string, context: JobContext): Promi
 }
 
 async function isReplacedUnderPod(path: string, { agent, hostRoot = '' }: JobContext): Promise<boolean> {
-  for (const { pod, uid } of agent.pods()) {
-    const mountPaths = writableMountsOf(pod, path);
-    const cgroup = mountPaths.length > 0 && podCgroupParent(agent.machine.cgroupDriver, qosOf(pod), uid);
-    if (cgroup && (await hasReplacedMount(hostRoot + path, mountPaths, await findProcessesOfPod(cgroup)))) return true;
+  for (const worker of agent.pods()) {
+    const mounts = writableMountsOf(worker.pod, path);
+    if (mounts.length === 0) continue;
+    const cgroup = podCgroupParent(agent.machine.cgroupDriver, qosOf(worker.pod), worker.uid);
+    const processes = cgroup ? await findProcessesOfPod(cgroup) : [];
+    const mountPaths = mounts.map(({ mountPath }) => mountPath);
+    const isReplaced = await hasReplacedMount(hostRoot + path, mountPaths, processes);
+    if (isReplaced ?? (await isCreatedAfter(hostRoot + path, firstStartMsOf(worker, mounts)))) return true;
   }
   return false;
 }
 
-/** Returns the paths at which the pod's containers mount the whole host path. */
-function writableMountsOf({ spec: { containers, volumes = [] } }: Pod, path: string): string[] {
+/** Infinite if none of the mounts' containers runs. */
+function firstStartMsOf(worker: PodWorker, mounts: readonly WritableMount[]): number {
+  const states = mounts.map(({ container }) => worker.container(container)?.current);
+  return Math.min(...states.flatMap((one) => (one?.state === 'running' ? (one.startedAtMs ?? []) : [])));
+}
+
+/** Returns where the pod's containers mount the whole host path. */
+function writableMountsOf({ spec: { containers, volumes = [] } }: Pod, path: string): WritableMount[] {
   const names = volumes.flatMap(({ name, hostPath }) =>
     hostPath && normalizePath(hostPath.path) === path ? name : [],
   );
-  return containers
-    .flatMap(({ volumeMounts = [] }) => volumeMounts)
-    .filter(({ name, readOnly, subPath, subPathExpr }) => names.includes(name) && !readOnly && !subPath && !subPathExpr)
-    .map(({ mountPath }) => normalizePath(mountPath));
+  return containers.flatMap(({ name: container, volumeMounts = [] }) =>
+    volumeMounts
+      .filter(
+        ({ name, readOnly, subPath, subPathExpr }) => names.includes(name) && !readOnly && !subPath && !subPathExpr,
+      )
+      .map(({ mountPath }) => ({ container, mountPath: normalizePath(mountPath) })),
+  );
 }
 
 export const inspectHostPaths: JobHandler<'inspectHostPaths'> = async ({ paths, target }, context) => {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { hasReplacedMount } from '../../../../node-agent/volumes/replaced-mounts.js';
+import { hasReplacedMount, isCreatedAfter } from '../../../../node-agent/volumes/replaced-mounts.js';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'troupe-mounts-'));
 test.after.always(() => rmSync(folder, { recursive: true }));
@@ -24,6 +24,12 @@ test('a mount is replaced if no container of the pod has the present directory',
   t.false(await hasReplacedMount(current, ['/data'], [aProcess(old), aProcess(current)]));
 });
 
-test('a process without the mount, or one that cannot be inspected, shows no replacement', async (t) => {
-  t.false(await hasReplacedMount(current, ['/data'], [aProcess(old, '/other'), path.join(folder, 'gone')]));
+test('a process without the mount, or one that cannot be inspected, gives no verdict', async (t) => {
+  t.is(await hasReplacedMount(current, ['/data'], [aProcess(old, '/other'), path.join(folder, 'gone')]), undefined);
+});
+
+test('a directory that is younger than a container is not the one that it has mounted', async (t) => {
+  t.true(await isCreatedAfter(current, Date.now() - 3_600_000));
+  t.false(await isCreatedAfter(current, Date.now()));
+  t.false(await isCreatedAfter(current, Number.POSITIVE_INFINITY));
 });
