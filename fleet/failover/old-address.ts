@@ -6,6 +6,7 @@ import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import type { RedisStoreOptions } from '../../runtime/snapshots/redis/redis-open.js';
 import { parseServerInfo } from '../../runtime/snapshots/redis/server-info.js';
 import type { AddedServer } from '../../runtime/snapshots/servers/store-map.js';
+import { BRIEF_CONNECTION, connectWithCause } from '../health/brief-redis.js';
 import { compareCopies, positionCommand } from './data-position.js';
 import type { DataPosition } from './view.js';
 
@@ -62,16 +63,10 @@ async function readCopy(
     ...(url.startsWith('rediss:') && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
     connectTimeout: ANSWER_MAX_MS,
     commandTimeout: ANSWER_MAX_MS,
-    lazyConnect: true,
-    retryStrategy: () => null,
-    disconnectTimeout: 0,
-    enableReadyCheck: false,
-    disableClientInfo: true,
-    protocol: 2,
+    ...BRIEF_CONNECTION,
   });
   try {
-    // The rejection of `connect` does not have the cause.
-    await new Promise((resolve, reject) => void redis.on('error', reject).connect().then(resolve, reject));
+    await connectWithCause(redis);
     if ((await redis.hget(`${clusterTag(cluster)}:cluster`, 'birth')) !== id) return undefined;
     const { runId, role } = parseServerInfo(await redis.info());
     const position = JSON.parse((await redis.call(...positionCommand(cluster))) as string) as DataPosition;

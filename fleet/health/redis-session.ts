@@ -2,6 +2,7 @@
 import { Redis } from 'ioredis';
 import { clientTlsOptions } from '../../bus/dial/client-tls.js';
 import type { Endpoint } from '../../bus/dial/proxy.js';
+import { BRIEF_CONNECTION, connectWithCause } from './brief-redis.js';
 import { closeOnAbort, type ProbeTarget, withDeadline } from './probe.js';
 
 export type RedisCall = (command: string, ...args: string[]) => Promise<string | null>;
@@ -19,16 +20,10 @@ export function withRedis<T>(
       username: 'troupe.admin',
       password: directory.secret('redisAdmin'),
       tls: clientTlsOptions(server.hostname, { ca: server.ca ?? directory.secret('ca') }),
-      lazyConnect: true,
-      retryStrategy: () => null,
-      disconnectTimeout: 0,
-      enableReadyCheck: false,
-      disableClientInfo: true,
-      protocol: 2,
+      ...BRIEF_CONNECTION,
     });
     closeOnAbort(signal, () => redis.disconnect());
-    // The rejection of `connect` does not have the cause.
-    await new Promise((resolve, reject) => void redis.on('error', reject).connect().then(resolve, reject));
+    await connectWithCause(redis);
     return work((command, ...args) => redis.call(command, ...args) as Promise<string | null>, signal);
   };
   return withDeadline(clock, session, deadlineMs);
