@@ -7,10 +7,10 @@ import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
-import { type Finding, MINUTE, SECOND } from './finding.js';
+import { conditionWith, type Finding, MINUTE, SECOND } from './finding.js';
 import type { ProblemScope } from './problem-scope.js';
 
-/** After a restore or for a new Node, the node is asked at once. Little else can make a volume unknown. */
+/** After a restore, and when a node is new or returns, it is asked at once. Little else can make a volume unknown. */
 const CLEAN_MS = 60 * MINUTE;
 const RECHECK_MS = 30 * SECOND;
 /** The traffic of sites is budgeted. */
@@ -21,7 +21,7 @@ const TIMEOUT_MS = 20 * SECOND;
 const VOLUMES_PER_NODE_MAX = 100;
 
 interface Answer {
-  /** The node's UID and the store generation. */
+  /** The node's UID, since when it is ready, and the store generation. */
   readonly version: string;
   readonly askedMs: number;
   readonly sinceMs: number;
@@ -31,6 +31,14 @@ interface Answer {
 
 const isDirectory = (item: VolumeDirectory | null): boolean =>
   [item?.namespace, item?.claim, item?.volume].every((name) => typeof name === 'string' && name.length <= 253);
+
+const readyTimes = new WeakMap<CacheEntry, string>();
+
+function readySinceOf(node: CacheEntry): string {
+  if (!readyTimes.has(node))
+    readyTimes.set(node, conditionWith(node.object, 'Ready', 'True')?.lastTransitionTime ?? '');
+  return readyTimes.get(node)!;
+}
 
 export class UnknownVolumes {
   #answers = new Map<string, Answer>();
@@ -60,8 +68,9 @@ export class UnknownVolumes {
   #renew(nodes: readonly CacheEntry[], storeGeneration: number): Map<string, Answer> {
     const [before, due, askedMs] = [this.#answers, new Map<string, Answer>(), this.clock.monotonic()];
     this.#answers = new Map();
-    for (const { name, uid, labels } of nodes) {
-      const [old, version] = [before.get(name), `${uid} ${storeGeneration}`];
+    for (const node of nodes) {
+      const { name, uid, labels } = node;
+      const [old, version] = [before.get(name), `${uid} ${readySinceOf(node)} ${storeGeneration}`];
       const unknown = old?.unknown ?? [];
       const freshMs =
         (old?.isComplete && unknown.length === 0 ? CLEAN_MS : RECHECK_MS) * (labels?.[SITE_LABEL] ? SITE_FACTOR : 1);
