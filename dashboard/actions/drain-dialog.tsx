@@ -47,6 +47,8 @@ const COLUMNS: readonly Column<Eviction>[] = [
   { header: 'State', width: 130, cell: ({ state }) => <Status tone={STATES[state][0]}>{STATES[state][1]}</Status> },
 ];
 
+const hasClaim = ({ spec }: Pod): boolean => spec.volumes?.some((volume) => volume.persistentVolumeClaim) ?? false;
+
 export function DrainDialog(props: Props): ReactElement {
   const [options, setOptions] = useState<DrainOptions>();
   return options ? <DrainProgress {...props} options={options} /> : <DrainPlan {...props} onStart={setOptions} />;
@@ -92,6 +94,12 @@ function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: Drai
         replacements on other nodes.
         {staying > 0 && ` ${plural(staying, 'DaemonSet or static pod stays', 'DaemonSet or static pods stay')}.`}
       </p>
+      {pods.some(hasClaim) && (
+        <p>
+          A pod with a volume on this node's disk gets no replacement until the node is uncordoned or the volume is
+          moved.
+        </p>
+      )}
       {error && <ErrorNotice title="Could not list the pods" error={error} />}
       {exhausted.length > 0 && (
         <Notice tone="warning" title="The drain will wait for these disruption budgets">
