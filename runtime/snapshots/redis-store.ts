@@ -10,6 +10,7 @@ import { slotsOf } from './slots.js';
 import { scanHash } from './redis/scan-hash.js';
 import { AskRetention } from './redis/ask-retention.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, HEAD_MARK, TRIM } from './redis/commit-script.js';
+import { DISK_REFUSAL, refusesForDisk } from './redis/disk-refusal.js';
 import { LogShares } from './redis/log-shares.js';
 import { LOW_MEMORY_GROWTH_BYTES_MAX, MemoryWatch } from './redis/memory-watch.js';
 import { CLAIM, BUMP_GENERATION, RELEASE, SET_GUARDS, SWAP_GUARDS } from './redis/ownership-scripts.js';
@@ -69,6 +70,7 @@ const ASK_BATCHES_PER_READ = 128;
 const PROBE_EVERY_MS = 1_000;
 const SWEEP_EVERY_MS = 30_000;
 const UNSAFE_SETTING = 'the store rejects writes because a Redis setting is unsafe: see the log';
+const CLUSTER_LOST = "the store rejects requests because a Redis server has lost the cluster's data: restore a backup";
 
 export class RedisStore implements SnapshotStore {
   readonly #cluster: string;
@@ -86,6 +88,7 @@ export class RedisStore implements SnapshotStore {
   #listed = new Set<StoreType>();
   #timers: Timer[] = [];
   #closed = false;
+  #refusesForDisk = false;
 
   /** Connects, or throws StoreUnusableError within a bounded time. */
   static async open(options: RedisStoreOptions): Promise<RedisStore> {
@@ -135,7 +138,12 @@ export class RedisStore implements SnapshotStore {
   }
 
   writeWarnings(): readonly string[] {
-    return [...(this.#memory.isLow ? [MEMORY_FULL] : []), ...(this.#settings.isUnsafe ? [UNSAFE_SETTING] : [])];
+    return [
+      ...(this.#memory.isLow ? [MEMORY_FULL] : []),
+      ...(this.#settings.isUnsafe ? [UNSAFE_SETTING] : []),
+      ...(this.#refusesForDisk ? [`the store rejects writes because ${DISK_REFUSAL}`] : []),
+      ...(this.#links.isClusterLost ? [CLUSTER_LOST] : []),
+    ];
   }
 
   /** Returns the read connection, for operations beyond the store port. Throws StoreUnavailableError. */
@@ -234,6 +242,7 @@ export class RedisStore implements SnapshotStore {
     seen?: ReadonlyMap<number, OwnerToken | undefined>,
     seenGeneration = 0,
   ): Promise<ReadonlyMap<number, OwnerToken>> {
+    await this.#links.verifyAgain(await this.#writer());
     await this.#registerType(type);
     const seenTexts = slots.flatMap((slot) => {
       const token = seen?.get(slot);
@@ -304,12 +313,15 @@ export class RedisStore implements SnapshotStore {
     };
     const found = Promise.all(types.map(read));
     await Promise.all([found, reader.assertPrimary()]);
-    return new Map(await found);
+    const newest = new Map(await found);
+    if ([...newest.values()].some(({ revision }) => revision === 0)) await this.#links.verifyAgain(reader);
+    return newest;
   }
 
   async *load(type: StoreType, slots?: readonly number[], part?: StorePart): AsyncIterable<readonly StoredSnapshot[]> {
-    if (!part || slots) return yield* this.#scan(type, slots);
-    yield* (await this.#indexOf(type)).load(part, () => this.#scan(type));
+    if (!part || slots) yield* this.#scan(type, slots);
+    else yield* (await this.#indexOf(type)).load(part, () => this.#scan(type));
+    await this.#links.verifyAgain(await this.#links.reader());
   }
 
   async ensureIndex(type: StoreType): Promise<void> {
@@ -447,6 +459,14 @@ export class RedisStore implements SnapshotStore {
     // Probe both connections together, so that both detect a failover at the same time.
     await Promise.all([info, main === reads ? undefined : reads.probe()]);
     this.#applyServerInfo(await info, await settings);
+    await this.#checkDisk(await info);
+    await this.#links.verifyAgain(reads);
+  }
+
+  async #checkDisk(info: ServerInfo): Promise<void> {
+    const refuses = await refusesForDisk(this.#links.main, info);
+    if (refuses && !this.#refusesForDisk) this.#logger.error({ server: this.#links.main.where }, DISK_REFUSAL);
+    this.#refusesForDisk = refuses;
   }
 
   #applyServerInfo(info: ServerInfo, settings?: ServerSettings): void {

@@ -2,6 +2,7 @@
 import { hasSameUsers } from '../../../fleet/store/server-users.js';
 import type { StoreOptions } from '../../../fleet/store/store-access.js';
 import { type StoreSession, withStoreSession } from '../../../fleet/store/store-session.js';
+import { DISK_REFUSAL, refusesForDisk } from '../../../runtime/snapshots/redis/disk-refusal.js';
 import { isLowOnMemory } from '../../../runtime/snapshots/redis/memory-watch.js';
 import type { ServerInfo } from '../../../runtime/snapshots/redis/server-info.js';
 import { HOME } from '../../../runtime/snapshots/servers/store-map.js';
@@ -48,6 +49,7 @@ async function readStatus({ home, map, server }: StoreSession, name: string, url
     const link = await server(name).store.reader();
     const info = await link.probe();
     const facts = { name, url, types, usedBytes: info.usedBytes };
+    if (await refusesForDisk(link, info)) return { ...facts, status: 'Unavailable', message: DISK_REFUSAL };
     const problem = findWriteProblem(info);
     if (problem) return { ...facts, ...problem };
     if (await hasSameUsers(await home.store.reader(), link, home.cluster)) return { ...facts, status: 'Ready' };

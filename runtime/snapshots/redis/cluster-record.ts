@@ -3,7 +3,7 @@
  * created. Only the format ever changes.
  */
 import { release, findFormatMismatch } from '../../../schemas/release.js';
-import { StoreUnavailableError, StoreUnusableError } from '../snapshot-store.js';
+import { StoreUnusableError } from '../snapshot-store.js';
 import { clusterPattern, clusterTag } from './redis-keys.js';
 import type { RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
@@ -59,16 +59,15 @@ export async function readOrCreateClusterRecord(
   return validateRecord(link, cluster, (await read(link, cluster)) ?? [], wanted);
 }
 
-/**
- * Throws StoreUnavailableError unless the server holds the cluster that was opened. A new server process may have lost
- * all its data, or be an unrelated server.
- */
-export async function assertSameCluster(link: RedisLink, cluster: string, originRunId: string): Promise<void> {
+/** Returns the cause and fix unless the server holds the cluster that was opened. It may be empty, or an unrelated server. */
+export async function findClusterMismatch(
+  link: RedisLink,
+  cluster: string,
+  originRunId: string,
+): Promise<string | undefined> {
   const found = await link.call('HGET', `${clusterTag(cluster)}:cluster`, 'birth');
-  if (found === originRunId) return;
-  throw new StoreUnavailableError(
-    `${link.where} now has ${found === null ? 'no' : 'a different'} cluster named ${cluster}: restore a backup, or point the address back at the right server`,
-  );
+  if (found === originRunId) return undefined;
+  return `${link.where} now has ${found === null ? 'no' : 'a different'} cluster named ${cluster}: restore a backup, or point the address back at the right server`;
 }
 
 type Fields = readonly (string | null)[];

@@ -3,7 +3,7 @@
  * that server holds this cluster.
  */
 import { StoreUnavailableError } from '../snapshot-store.js';
-import { assertSameCluster } from './cluster-record.js';
+import { findClusterMismatch } from './cluster-record.js';
 import type { RedisLink } from './redis-link.js';
 import type { OpenedRedis } from './redis-open.js';
 
@@ -14,6 +14,7 @@ export class RedisLinks {
   /** For each connection, the run id of the server that was verified to hold this cluster. */
   readonly #verified = new Map<RedisLink, string>();
   #closed = false;
+  #isClusterLost = false;
 
   constructor(
     { reads, writes, record }: OpenedRedis,
@@ -32,6 +33,11 @@ export class RedisLinks {
 
   get ready(): boolean {
     return this.reads.ready && (this.writes?.ready ?? true);
+  }
+
+  /** Whether the server lacked the cluster's data when it was last checked. */
+  get isClusterLost(): boolean {
+    return this.#isClusterLost;
   }
 
   /** The script argument that is 1 if the server process is not the one on which the cluster was created. */
@@ -63,10 +69,20 @@ export class RedisLinks {
 
   /** Checks that a new server process holds this cluster. It may have lost all its data, or be an unrelated server. */
   async #verify(link: RedisLink): Promise<void> {
+    if (this.#verified.get(link) !== link.runId) await this.verifyAgain(link);
+  }
+
+  /**
+   * A running server loses its data with FLUSHALL, so call this before trusting that something is absent. After it has
+   * thrown StoreUnavailableError for that reason, no connection is handed out until the data is back.
+   */
+  async verifyAgain(link: RedisLink): Promise<void> {
     const { runId } = link;
-    if (this.#verified.get(link) === runId) return;
-    await assertSameCluster(link, this.cluster, this.#originRunId);
-    this.#verified.set(link, runId);
+    const mismatch = await findClusterMismatch(link, this.cluster, this.#originRunId);
+    this.#isClusterLost = mismatch !== undefined;
+    if (mismatch === undefined) return void this.#verified.set(link, runId);
+    this.#verified.clear();
+    throw new StoreUnavailableError(mismatch);
   }
 
   async quit(): Promise<void> {

@@ -9,8 +9,8 @@ import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '
 import type { StoreLimits } from '../store-limits.js';
 import { warnOfIoThreads } from './io-threads.js';
 import {
-  assertSameCluster,
   type ClusterRecord,
+  findClusterMismatch,
   readOrCreateClusterRecord,
   CREATE_CLUSTER,
   type SlotsOfTypes,
@@ -116,7 +116,8 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
     if (warning !== undefined) logger.warn({}, warning);
     const writes = readOnly ? undefined : await open(WRITE_SCRIPTS, 'writes');
     if (options.added) {
-      await assertSameCluster(reads, cluster, options.added.id);
+      const mismatch = await findClusterMismatch(reads, cluster, options.added.id);
+      if (mismatch !== undefined) throw new StoreUnavailableError(mismatch);
       return { reads, writes, settings, record: { originRunId: options.added.id } };
     }
     const record = await readOrCreateClusterRecord(writes ?? reads, cluster, options.slots ?? SLOTS, !readOnly);

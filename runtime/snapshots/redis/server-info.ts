@@ -16,6 +16,8 @@ export interface ServerInfo {
   readonly maxBytes: number;
   readonly appendOnly: boolean;
   readonly isRewritingAof: boolean;
+  /** The last snapshot or write to the append-only file has failed. Depending on its settings, the server rejects writes. */
+  readonly hasDiskError: boolean;
   /**
    * Whether a promoted replica is rewriting its append-only file. If that is its first one, a crash would lose
    * everything.
@@ -51,6 +53,7 @@ export function parseServerInfo(info: string): ServerInfo {
     maxBytes: number('maxmemory'),
     appendOnly: fields.get('aof_enabled') === '1',
     isRewritingAof,
+    hasDiskError: ['rdb_last_bgsave_status', 'aof_last_write_status'].some((name) => fields.get(name) === 'err'),
     isAofPending: promoted !== '' && isRewritingAof,
     goodReplicas: goodReplicas === undefined ? undefined : Number(goodReplicas),
     isValkey: fields.has('valkey_version'),
