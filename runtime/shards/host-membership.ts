@@ -33,6 +33,7 @@ export interface HostMembershipDependencies {
   readonly logger: Logger;
   /** The host's name, which is stable across restarts and ranks it for shards. */
   readonly host: string;
+  readonly settings?: HostAnnouncement['settings'];
 }
 
 export class HostMembership {
@@ -384,6 +385,7 @@ export class HostMembership {
       updatesIndexes: true,
       podRoutes: this.routes['pods'],
       routes: this.routes,
+      settings: this.dependencies.settings,
     };
     this.dependencies.bus.publish(hostsSubject, message);
   }

@@ -32,6 +32,8 @@ export interface HostAnnouncement {
   readonly hasSplitShards?: boolean;
   /** Whether the host's commits update the store's indexes. Absent from earlier releases. */
   readonly updatesIndexes?: boolean;
+  /** By flag: the settings that must match on all hosts, without defaults. Absent from earlier releases. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A joining host asks the current owners to release the shards for which it ranks first. */

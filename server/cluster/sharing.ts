@@ -45,6 +45,8 @@ export interface HostIdentity {
   readonly host: string;
   readonly leases: HostLeases;
   readonly leaseThread: LeaseThread;
+  /** Announced to the other hosts. */
+  readonly settings?: Readonly<Record<string, string>>;
   /** Whether API clients watch through this process. Only then do its caches keep past changes, and all pods. */
   readonly isWatched: boolean;
 }

@@ -1,0 +1,63 @@
+/**
+ * Checks that the hosts on the bus use this host's store. With two stores, both sides would answer requests for the same
+ * shards, and acknowledge writes that the other side never sees.
+ */
+import type { Bus, Subscription } from '../../bus/bus.js';
+import { hostsSubject } from '../../bus/subjects.js';
+import { hosts as limits } from '../../schemas/limits.js';
+import type { HostAnnouncement, HostMessage } from '../../schemas/messages/hosts.js';
+import { type Clock, sleep } from '../process/clock.js';
+import { StoreUnusableError } from '../snapshots/snapshot-store.js';
+import type { HostLeases } from './host-leases.js';
+
+/** Every running host announces itself within this time. */
+const LISTEN_MS = limits.renewIntervalMs + limits.leaseCheckIntervalMs;
+/** A host of this store whose lease has expired, or was lost in a failover, has a new one or is silent after this time. */
+const FOREIGN_AFTER_MS = 2 * limits.leaseTtlMs;
+
+export class JoinCheck {
+  readonly #heard = new Map<string, HostAnnouncement>();
+  readonly #subscription: Subscription;
+  readonly #startedMs: number;
+
+  /** It listens from now on, so that the wait overlaps with the rest of the host's start. */
+  constructor(
+    private readonly bus: Pick<Bus, 'subscribe' | 'roundTrip'>,
+    private readonly clock: Clock,
+  ) {
+    this.#startedMs = clock.monotonic();
+    this.#subscription = bus.subscribe(hostsSubject, (received) => {
+      const message = received as HostMessage;
+      if (message.kind === 'announced') this.#heard.set(message.host, message);
+    });
+  }
+
+  /** Returns the announcements of this store's hosts. Throws StoreUnusableError if only other hosts are heard. */
+  async findPeers(leases: Pick<HostLeases, 'listLive'>): Promise<HostAnnouncement[]> {
+    const untilMs = this.clock.monotonic() + FOREIGN_AFTER_MS;
+    if (this.#heard.size === 0) await this.#listenUntil(this.#startedMs + LISTEN_MS);
+    while (this.#heard.size > 0) {
+      const heard = [...this.#heard.values()];
+      const live = await leases.listLive();
+      const peers = heard.filter(({ incarnation }) => live.includes(incarnation));
+      if (peers.length > 0) return peers;
+      if (this.clock.monotonic() > untilMs)
+        throw new StoreUnusableError(
+          `host ${heard[0]!.host} of this cluster runs on the same NATS, but uses another store: give all hosts the same --store, or choose another --cluster`,
+        );
+      this.#heard.clear();
+      await this.#listenUntil(this.clock.monotonic() + LISTEN_MS);
+    }
+    return [];
+  }
+
+  stop(): void {
+    this.#subscription.unsubscribe();
+  }
+
+  async #listenUntil(endMs: number): Promise<void> {
+    await sleep(this.clock, Math.max(0, endMs - this.clock.monotonic()));
+    // After a busy start, announcements may still wait in the socket.
+    await this.bus.roundTrip(limits.echoMaxMs).catch(() => {});
+  }
+}
