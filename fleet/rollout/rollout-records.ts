@@ -1,6 +1,8 @@
 /** Reads and changes the cluster's rollout, and finds the workers that it covers. */
 import { type MachineRecord, nodesOf, ROLLOUT_SECRET } from '../../schemas/fleet/machine-record.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { troupeVersionIn } from '../../schemas/release.js';
+import { SITE_ADDRESS_CONDITION } from '../../schemas/sites/neighbors.js';
 import { commandLine } from '../../server/process/command-line.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import type { PackageManifest } from './package-manifest.js';
@@ -41,6 +43,8 @@ export async function readWorkers(records: FleetRecords, machines: readonly Mach
     const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
     const isTooOld = /\+troupe\.0\.1\.|^[^+]+$/.test(status?.nodeInfo?.kubeletVersion ?? '');
     const availability = isTooOld ? 'Manual' : isReady ? 'Pending' : 'Offline';
-    return { name: machine.name, site: machine.site, availability };
+    const version = troupeVersionIn(status?.nodeInfo?.kubeletVersion);
+    const sharesAddress = status?.conditions?.some(({ type }) => type === SITE_ADDRESS_CONDITION);
+    return { name: machine.name, site: machine.site, availability, version, sharesAddress };
   });
 }

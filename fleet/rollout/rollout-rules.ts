@@ -7,12 +7,18 @@ const NO_SITE = ':no-site';
 export const REST = ':rest';
 /** Twice the longest delay with which a worker's update stream reconnects. */
 export const SILENCE_MAX_MS = 20 * 60_000;
+/** How long an upgraded worker gets to start its agent before it must be able to hold its site's address. */
+export const SETTLE_MS = 60_000;
 
 export interface Worker {
   readonly name: string;
   readonly site?: string | undefined;
   /** `Manual`: its version cannot take part in a rollout. */
   readonly availability: 'Pending' | 'Offline' | 'Manual';
+  /** The version that its agent last reported. */
+  readonly version?: string | undefined;
+  /** Its site has an address, which is lost while none of the site's agents runs. */
+  readonly sharesAddress?: boolean | undefined;
 }
 
 /** Returns -1 for a worker that no stage selects. */
@@ -60,13 +66,35 @@ export function advance(before: Rollout, workers: readonly Worker[], nowMs: numb
   let { succeeded } = rollout;
   while (hasSucceeded(rollout, workers, succeeded)) succeeded++;
   const free = rollout.maxUnavailable - Object.values(rollout.machines).filter(isActive).length;
-  const next = workers.filter((worker) => {
+  const due = workers.filter((worker) => {
     const stage = stageOf(rollout.stages, worker);
     return stage >= 0 && stage <= succeeded && stateOf(rollout, worker) === 'Pending';
   });
+  const next = keepSiteAddresses(due, findBusySites(rollout, workers, nowMs));
   const offered: MachineProgress = { state: 'Downloading', offeredMs: nowMs, deadlineMs: nowMs + SILENCE_MAX_MS };
   const offers = Object.fromEntries(next.slice(0, Math.max(free, 0)).map(({ name }) => [name, offered]));
   return { ...rollout, succeeded, machines: { ...rollout.machines, ...offers } };
+}
+
+/** Returns the sites in which an agent restarts, or may still be starting. */
+function findBusySites(rollout: Rollout, workers: readonly Worker[], nowMs: number): Set<Worker['site']> {
+  const busy = workers.filter(({ name }) => {
+    const progress = progressOf(rollout, name);
+    return isActive(progress) || Math.abs(nowMs - (progress?.upgradedMs ?? Number.NEGATIVE_INFINITY)) < SETTLE_MS;
+  });
+  return new Set(busy.map(({ site }) => site));
+}
+
+/** Of the workers that share an address, only one at a time may restart. */
+function keepSiteAddresses(due: readonly Worker[], busySites: ReadonlySet<Worker['site']>): Worker[] {
+  const taken = new Set(busySites);
+  const chosen: Worker[] = [];
+  for (const worker of due) {
+    if (worker.sharesAddress && taken.has(worker.site)) continue;
+    taken.add(worker.site);
+    chosen.push(worker);
+  }
+  return chosen;
 }
 
 /** Offline machines do not block a stage, but one in which no machine was upgraded proves nothing. */
@@ -86,6 +114,7 @@ export function applyReport(
   { nowMs, timeoutMs }: { readonly nowMs: number; readonly timeoutMs: number },
 ): Rollout {
   if (progressOf(rollout, name)?.offeredMs !== offeredMs) return rollout;
+  if (state === 'Upgraded') return withProgress(rollout, name, { state, upgradedMs: nowMs });
   if (!isActive({ state })) return withProgress(rollout, name, state === 'Failed' ? { state, message } : { state });
   if (rollout.phase !== 'Running') return withProgress(rollout, name, undefined);
   const deadlineMs = nowMs + SILENCE_MAX_MS + (state === 'Restarting' ? timeoutMs : 0);

@@ -9,6 +9,8 @@ export interface MachineProgress {
   readonly offeredMs?: number;
   /** While it downloads or restarts: it fails unless it reports by this time. */
   readonly deadlineMs?: number;
+  /** When it reported `Upgraded`. Its agent may still have been starting. */
+  readonly upgradedMs?: number;
 }
 
 /** A cluster stores its latest rollout as one Secret, like its machine records. */

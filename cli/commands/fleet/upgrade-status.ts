@@ -2,7 +2,7 @@
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { findCluster } from '../../../client/find-cluster.js';
 import type { Node } from '../../../schemas/meta/object.js';
-import { release } from '../../../schemas/release.js';
+import { release, troupeVersionIn } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { prepareConnectionErrors } from '../../cluster/prepare-errors.js';
 import { columnsOf } from '../../output/table.js';
@@ -14,7 +14,7 @@ export async function upgradeStatus(options: StoreOptions & { readonly data?: st
   await (hasStore ? listStoreClients(options) : listApiVersions(options.data));
 }
 
-const troupeVersionIn = (gitVersion = ''): string => /\+troupe\.(.+)/.exec(gitVersion)?.[1] ?? '<unknown>';
+const shownVersionOf = (gitVersion?: string): string => troupeVersionIn(gitVersion) ?? '<unknown>';
 
 /** For `troupe up`, and for a cluster on other machines. */
 async function listApiVersions(data: string | undefined): Promise<void> {
@@ -27,11 +27,11 @@ async function listApiVersions(data: string | undefined): Promise<void> {
   const rows = items.map(({ metadata, status }) => [
     'node',
     metadata.name,
-    troupeVersionIn(status?.nodeInfo?.kubeletVersion),
+    shownVersionOf(status?.nodeInfo?.kubeletVersion),
   ]);
   const table = columnsOf([
     ['PROCESS', 'NAME', 'VERSION'],
-    ['API', client.server, troupeVersionIn(gitVersion)],
+    ['API', client.server, shownVersionOf(gitVersion)],
     ...rows,
   ]);
   stdout.lines([...table, '', `This command has version ${release.version}.`]);

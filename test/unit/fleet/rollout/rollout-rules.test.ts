@@ -7,6 +7,7 @@ import {
   applyReport,
   findStageProblem,
   resumeRollout,
+  SETTLE_MS,
   SILENCE_MAX_MS,
   stateOf,
   stopRollout,
@@ -45,6 +46,22 @@ test('a stage begins only when the previous one has succeeded, and never exceeds
   const second = advance(report(half, 'c2', 'Upgraded'), all, 1);
   t.is(statesOf(second), 'Upgraded Upgraded Downloading Downloading Pending');
   t.deepEqual(advance(second, all, 2), second);
+});
+
+test("the workers that share a site's address are upgraded one after the other, with a pause", (t) => {
+  const workers = all.map((worker) => ({ ...worker, sharesAddress: worker.site === 'canary' }));
+  const first = advance(fresh, workers, 1);
+  t.is(statesOf(advance(first, workers, 2)), 'Downloading Pending Pending Pending Pending');
+  const upgraded = report(first, 'c1', 'Upgraded');
+  t.is(statesOf(advance(upgraded, workers, SETTLE_MS)), 'Upgraded Pending Pending Pending Pending');
+  t.is(statesOf(advance(upgraded, workers, SETTLE_MS + 1)), 'Upgraded Downloading Pending Pending Pending');
+});
+
+test('a worker that runs an earlier version again is not shown as upgraded', (t) => {
+  const manifest = JSON.stringify({ name: '0.3.0-0123456789ab', release: { version: '0.3.0' } });
+  const rollout = { ...report(started, 'c1', 'Upgraded'), package: { manifest, signature: '' } };
+  const shown = (version: string) => describeRollout(rollout, [{ ...all[0]!, version }]).machines[0]!.state;
+  t.deepEqual(['0.3.0', '0.2.0'].map(shown), ['Upgraded', 'Reverted']);
 });
 
 test('an offline machine does not block its stage, and is upgraded when it returns', (t) => {
