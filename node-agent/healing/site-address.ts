@@ -16,6 +16,10 @@ const TAKE_AFTER_MS = LEASE_MS + 2_000;
 const YIELD_AFTER_MS = 30_000;
 /** A node that has failed to assign the address does not take it from a working holder for this long. */
 const UNFIT_MS = 3_600_000;
+/** By then, the neighbors have noticed an outage that affects them too. */
+const OUTDATED_AFTER_MS = 120_000;
+/** Less than a step of `fitness`: outdated pods and Services are better than a broken data path or ingress proxy. */
+const OUTDATED_PENALTY = 0.5;
 const IN_USE = 'another machine uses it';
 
 export interface AddressSituation {
@@ -25,6 +29,8 @@ export interface AddressSituation {
   /** Why this node must not hold the address, if so. */
   readonly obstacle: string | undefined;
   readonly fitness: number;
+  /** The node misses changes of pods and Services. */
+  readonly isOffline?: boolean;
 }
 
 export const isHeard = ({ state, unreportedMs }: Neighbor): boolean =>
@@ -38,6 +44,7 @@ export class SiteAddress {
   /** Since when a neighbor has been fitter. */
   #outrankedMs: number | undefined;
   #isYielding = false;
+  #offlineSinceMs: number | undefined;
   #failedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -65,8 +72,9 @@ export class SiteAddress {
   }
 
   /** Call it several times per lease, and not concurrently. Never rejects. */
-  async update({ ip, neighbors, obstacle, fitness }: AddressSituation): Promise<void> {
-    this.#fitness = this.clock.monotonic() - this.#failedMs < UNFIT_MS ? 0 : fitness;
+  async update({ ip, neighbors, obstacle, fitness, isOffline }: AddressSituation): Promise<void> {
+    this.#offlineSinceMs = isOffline ? (this.#offlineSinceMs ?? this.clock.monotonic()) : undefined;
+    this.#fitness = this.#rank(fitness);
     try {
       if (ip !== this.#ip) await this.#release();
       this.#ip = ip;
@@ -79,6 +87,13 @@ export class SiteAddress {
       this.#failedMs = this.clock.monotonic();
       this.#problem = (error as Error).message;
     }
+  }
+
+  #rank(fitness: number): number {
+    const nowMs = this.clock.monotonic();
+    if (nowMs - this.#failedMs < UNFIT_MS) return 0;
+    const isOutdated = nowMs - (this.#offlineSinceMs ?? nowMs) >= OUTDATED_AFTER_MS;
+    return isOutdated ? Math.max(0, fitness - OUTDATED_PENALTY) : fitness;
   }
 
   /** Returns why the address cannot be taken, if so. */

@@ -119,7 +119,7 @@ export class SiteHealing {
   }
 
   async #keepAddress(): Promise<void> {
-    const { feeds, machine, site } = this.agent;
+    const { endpoints, feeds, machine, site } = this.agent;
     const ip = machine.canHeal ? site.settings?.healing?.address : undefined;
     const obstacle = ip && this.#findAddressObstacle(ip);
     this.#services.serveAt(obstacle || this.#address.isForeign ? undefined : ip);
@@ -127,7 +127,8 @@ export class SiteHealing {
     if (!machine.connected || (ip && feeds.subscribe(neighborFeed).position === INITIAL_POSITION)) return;
     const unfit = machine.isRuntimeUp && !machine.isShuttingDown ? undefined : 'the node is not ready';
     const { neighbors } = this.#neighborhood;
-    await this.#address.update({ ip, neighbors, obstacle: obstacle ?? unfit, fitness: machine.fitness });
+    const own = { obstacle: obstacle ?? unfit, fitness: machine.fitness, isOffline: endpoints.isOffline };
+    await this.#address.update({ ip, neighbors, ...own });
   }
 
   #findAddressObstacle(ip: string): string | undefined {

@@ -493,4 +493,32 @@ export const testedMutations: readonly TestedMutation[] = [
     find: 'running.includes(host)',
     replace: 'true',
   },
+  {
+    name: 'a host joins hosts that use another store',
+    module: 'runtime/shards/join-check.js',
+    test: 'unit/runtime/shards/join-check',
+    find: 'live.includes(incarnation)',
+    replace: 'true',
+  },
+  {
+    name: "a running server that was emptied counts as the cluster's store",
+    module: 'runtime/snapshots/redis/redis-links.js',
+    test: 'integration/store/redis-mishaps',
+    find: 'if (mismatch === undefined)',
+    replace: 'if (true)',
+  },
+  {
+    name: 'a rollout restarts all agents of a site with an address',
+    module: 'fleet/rollout/rollout-rules.js',
+    test: 'unit/fleet/rollout/rollout-rules',
+    find: 'taken.has(worker.site)',
+    replace: 'false',
+  },
+  {
+    name: "an offline node keeps the site's address beside an online one",
+    module: 'node-agent/healing/site-address.js',
+    test: 'unit/node-agent/healing/site-address',
+    find: '>= OUTDATED_AFTER_MS',
+    replace: '>= Infinity',
+  },
 ];

@@ -38,3 +38,26 @@ test('a holder does not leave the address to a less fit node after one failed re
   for (; nowMs < 60_000; nowMs += 2_000) await address.update({ ip, neighbors, obstacle: undefined, fitness: 3 });
   t.deepEqual(address.report, { ip, isHeld: true, fitness: 3 });
 });
+
+test('an offline holder leaves the address to a neighbor that is online, but not to one that is offline too', async (t) => {
+  async function holdsAfterMinutes(neighborFitness: (nowMs: number) => number): Promise<boolean> {
+    let [nowMs, isAssigned] = [0, true];
+    const holder = {
+      findObstacle: () => undefined,
+      isAssigned: () => isAssigned,
+      isInUse: async () => false,
+      hold: async () => {},
+      release: async () => void (isAssigned = false),
+    };
+    const address = new SiteAddress('a', holder as never, { monotonic: () => nowMs } as never);
+    const ip = '10.0.0.9';
+    for (; nowMs < 300_000; nowMs += 2_000) {
+      const report = { unheard: [], address: { ip, isHeld: false, fitness: neighborFitness(nowMs) } };
+      const neighbors = new Map([['b', { state: 'alive', unreportedMs: 0, report } as never]]);
+      await address.update({ ip, neighbors, obstacle: undefined, fitness: 3, isOffline: true });
+    }
+    return isAssigned;
+  }
+  t.false(await holdsAfterMinutes(() => 3));
+  t.true(await holdsAfterMinutes((nowMs) => (nowMs < 140_000 ? 3 : 2.5)));
+});
