@@ -20,7 +20,8 @@ import { MemoryBus } from './memory-bus.js';
 import { Responder } from './nats/responder.js';
 import { Requester } from './nats/requester.js';
 import { type ConnectOptions, connectNats } from './nats/connect.js';
-import { type Connection, type ProblemListener, ServerConnection } from './nats/connection.js';
+import { changeServer, type Connection, type ProblemListener, ServerConnection } from './nats/connection.js';
+import { IsolationWatch } from './nats/isolation-watch.js';
 import { natsLimits } from './nats/limits.js';
 import { PacedReceiver } from './nats/paced-receiver.js';
 import { PacedSender } from './nats/paced-sender.js';
@@ -65,25 +66,34 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
   const name = `troupe.${cluster}.${selfToken(identity)}`;
   const onProblem = options.onProblem ?? (() => {});
   const connect = identity.role === 'agent' ? connectAgent : connectProcess;
-  return new NatsBus(await connect({ ...options, name }, onProblem), subjects, { ...options, onProblem });
+  const { connection, onNoResponder } = await connect({ ...options, name }, onProblem);
+  return new NatsBus(connection, subjects, { ...options, onProblem, onNoResponder });
 }
 
-async function connectProcess(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
+interface Connected extends Pick<NatsBusDependencies, 'onNoResponder'> {
+  readonly connection: ServerConnection;
+}
+
+async function connectProcess(
+  options: NatsBusOptions & ConnectOptions,
+  onProblem: ProblemListener,
+): Promise<Connected> {
   const canFailOver = options.followedServers !== undefined || options.servers.length > 1;
   const defaultIntervalMs = canFailOver ? natsLimits.failoverPingIntervalMs : natsLimits.pingIntervalMs;
   const { clock, random, pingIntervalMs = defaultIntervalMs } = options;
-  return new ServerConnection(await connectNats(options, random), clock, onProblem, { pingIntervalMs });
+  return { connection: new ServerConnection(await connectNats(options, random), clock, onProblem, { pingIntervalMs }) };
 }
 
 /** An agent may be behind a slow or metered link, so it backs off and checks the connection's liveness itself. */
-async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
+async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener): Promise<Connected> {
   const { clock, random, reconnectPolicy = new ReconnectPolicy(clock, random) } = options;
   const nats = await connectNats({ ...options, reconnectPolicy }, random);
   const probeMs = options.pingIntervalMs ?? natsLimits.agentProbeMs;
   const connection = new ServerConnection(nats, clock, onProblem, { probeMs });
   reconnectPolicy.setConnected(true);
   connection.onConnection((isConnected) => reconnectPolicy.setConnected(isConnected));
-  return connection;
+  const isolation = new IsolationWatch(clock, () => changeServer(nats));
+  return { connection, onNoResponder: () => isolation.recordNoResponder() };
 }
 
 type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
@@ -92,6 +102,7 @@ type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
   readonly incomingBytesMax?: number | undefined;
   /** Whether large requests to agents are paced too. Those of agents always are. */
   readonly pacesRequests?: boolean;
+  readonly onNoResponder?: (() => void) | undefined;
 };
 
 export class NatsBus implements Bus {
@@ -114,7 +125,7 @@ export class NatsBus implements Bus {
     private readonly subjects: WireSubjects,
     private readonly dependencies: NatsBusDependencies,
   ) {
-    const { clock, random, turn, onProblem, incomingBytesMax, pacesRequests } = dependencies;
+    const { clock, random, turn, onProblem, incomingBytesMax, pacesRequests, onNoResponder } = dependencies;
     const nextTransferId = () => `${subjects.instanceId}.${++this.#transfers}`;
     this.#pacedReceiver = new PacedReceiver(connection, subjects, clock, incomingBytesMax);
     const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem, incomingBytesMax);
@@ -124,7 +135,7 @@ export class NatsBus implements Bus {
     this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
     const sending = { connection, subjects, paced, turn, nextTransferId };
-    this.#requester = new Requester({ ...sending, clock, subscribeToReplies, pacesRequests });
+    this.#requester = new Requester({ ...sending, clock, subscribeToReplies, pacesRequests, onNoResponder });
     const home = subjects.role === 'host' ? subjects.home() : undefined;
     const responder = new Responder({ ...sending, onProblem, home });
     this.#servers = new WireServers(receiver, subjects, responder);

@@ -228,6 +228,11 @@ export function addListener<T>(listeners: Set<T>, listener: T): Subscription {
   return { unsubscribe: () => void listeners.delete(listener) };
 }
 
+/** Does nothing if the client knows only one server. */
+export function changeServer(nats: NatsConnection): void {
+  if (nats.getServers().length > 1) linkOf(nats).onDead();
+}
+
 function linkOf(nats: NatsConnection): Omit<LivenessDependencies, 'clock' | 'probeMs'> {
   return {
     receivedBytes: () => socketOf(nats)?.bytesRead ?? nats.stats().inBytes,

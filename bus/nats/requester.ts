@@ -50,6 +50,7 @@ export interface RequesterDependencies {
   /** Ensures that there is a subscription to the reply pattern. */
   readonly subscribeToReplies: (pattern: string) => void;
   readonly pacesRequests?: boolean | undefined;
+  readonly onNoResponder?: (() => void) | undefined;
 }
 
 export class Requester {
@@ -136,6 +137,7 @@ export class Requester {
    * requests.
    */
   handleNoResponders(wire: string): void {
+    this.dependencies.onNoResponder?.();
     const token = wire.slice(wire.lastIndexOf('.') + 1);
     const [first = 0, count = 0] = token.split('-').map(Number);
     for (let number = first; number < first + Math.min(count, natsLimits.batchMax); number++) {

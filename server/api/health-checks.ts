@@ -3,6 +3,7 @@
  */
 import type { Bus } from '../../bus/bus.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
+import { hostOf } from '../../runtime/snapshots/incarnation.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { slotsOf } from '../../runtime/snapshots/slots.js';
@@ -11,6 +12,8 @@ import type { HostAnnouncements } from './host-announcements.js';
 
 /** Every cluster has this type, and it has few shards. */
 const TYPE = 'namespaces';
+/** With these, the shards of few types cover the hosts. They too always stay on the home server. */
+const SAMPLED_TYPES = ['nodes', 'services'];
 
 interface GatewayDependencies {
   readonly bus: Bus;
@@ -60,10 +63,15 @@ async function checkStoreReadable(store: RedisStore, caches: ResourceCaches): Pr
   return undefined;
 }
 
-/** One live host is enough: the others keep serving when one fails. */
+/** One live host is enough, because it takes over the shards of the others. But each live host must be reachable. */
 async function checkHostRunning(store: RedisStore, hosts: HostAnnouncements): Promise<string | undefined> {
   if (!store.connected) return undefined; // Reported by the `etcd` check.
-  const slots = Array.from({ length: slotsOf(TYPE) }, (_, slot) => slot);
-  const owners = await Promise.all(slots.map((slot) => store.owner(TYPE, slot)));
-  return owners.some(({ token, leaseExpired }) => token && !leaseExpired) ? hosts.failure : 'no host is running';
+  const [own, ...others] = await Promise.all([TYPE, ...SAMPLED_TYPES].map((type) => readLiveOwners(store, type)));
+  if (own!.length === 0) return 'no host is running';
+  return hosts.failure ?? hosts.findUnheard([...own!, ...others.flat()]);
+}
+
+async function readLiveOwners(store: RedisStore, type: string): Promise<string[]> {
+  const owners = await Promise.all(Array.from({ length: slotsOf(type) }, (_, slot) => store.owner(type, slot)));
+  return owners.flatMap(({ token, leaseExpired }) => (token && !leaseExpired ? hostOf(token.incarnation) : []));
 }

@@ -1,29 +1,45 @@
-/** Tells whether a gateway's side of the bus has a host. Its NATS server may be up, but cut off from the other servers. */
+/** Tells whether a gateway hears the hosts. Its NATS server may be up, but cut off from some or all other servers. */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { hosts as limits } from '../../schemas/limits.js';
+import type { HostMessage } from '../../schemas/messages/hosts.js';
 
 /** Hosts announce themselves twice a second, unless they stall. */
 const SILENCE_MAX_MS = 2 * limits.stallMaxMs;
+/** No stalled host keeps its lease for this long. */
+const OWNER_SILENCE_MAX_MS = limits.stallMaxMs + limits.cpuWaitMaxMs + 2 * limits.leaseTtlMs;
+const CHECK_ROUTES = 'over NATS: check the routes between the NATS servers';
 
 export class HostAnnouncements {
   readonly #subscription: Subscription;
   #heardMs: number;
+  /** By owner of a shard: when it was last heard, or first found to be an owner. */
+  #ownersHeardMs = new Map<string, number>();
 
   constructor(
     bus: Pick<Bus, 'subscribe'>,
     private readonly clock: Pick<Clock, 'monotonic'>,
   ) {
     this.#heardMs = clock.monotonic();
-    this.#subscription = bus.subscribe(hostsSubject, () => {
+    this.#subscription = bus.subscribe(hostsSubject, (message) => {
       this.#heardMs = clock.monotonic();
+      const { host } = message as HostMessage;
+      if (this.#ownersHeardMs.has(host)) this.#ownersHeardMs.set(host, this.#heardMs);
     });
   }
 
   get failure(): string | undefined {
     const isSilent = this.clock.monotonic() - this.#heardMs > SILENCE_MAX_MS;
-    return isSilent ? 'no host can be reached over NATS: check the routes between the NATS servers' : undefined;
+    return isSilent ? `no host can be reached ${CHECK_ROUTES}` : undefined;
+  }
+
+  /** `owners` are hosts with a lease and shards. Requests for the shards of one that is not heard fail. */
+  findUnheard(owners: readonly string[]): string | undefined {
+    const nowMs = this.clock.monotonic();
+    this.#ownersHeardMs = new Map(owners.map((host) => [host, this.#ownersHeardMs.get(host) ?? nowMs]));
+    const unheard = owners.find((host) => nowMs - this.#ownersHeardMs.get(host)! > OWNER_SILENCE_MAX_MS);
+    return unheard && `host ${unheard} cannot be reached ${CHECK_ROUTES}`;
   }
 
   stop(): void {

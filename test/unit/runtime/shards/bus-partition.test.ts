@@ -75,6 +75,17 @@ test('a gateway is not ready on the side without hosts', async (t) => {
   t.deepEqual(areReady(), [true, true]);
 });
 
+test('a gateway is not ready while it does not hear a host that keeps its shards', async (t) => {
+  const { clock, buses, split } = await startHosts('abc');
+  const gateway = new HostAnnouncements(buses.get('a')!, clock);
+  t.is(gateway.findUnheard(['b', 'c']), undefined);
+  await split('ab|c', 20_000);
+  t.is(gateway.findUnheard(['b', 'c']), undefined);
+  await split('ab|c', 20_000);
+  t.regex(gateway.findUnheard(['b', 'c'])!, /^host c cannot be reached/);
+  t.is(gateway.findUnheard(['b']), undefined);
+});
+
 test('a host that starts on the winning side does not bring back those on the other', async (t) => {
   const { leases, split } = await startHosts('abc');
   await split('ab|c', 10_000);

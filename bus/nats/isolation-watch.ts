@@ -1,0 +1,38 @@
+/** Moves an agent to another NATS server if its own has no route to the host that serves it. */
+import type { BusClock } from '../ports.js';
+
+/** Longer than a takeover, and short enough that the node stays Ready. */
+const PATIENCE_FIRST_MS = 12_000;
+/** While all hosts are down, every server looks isolated, so the moves become rare. */
+const PATIENCE_MAX_MS = 600_000;
+/** After this long without a failure, the agent has evidently been served. */
+const QUIET_MS = 45_000;
+const FAILURES_MIN = 4;
+
+export class IsolationWatch {
+  #failures = 0;
+  #sinceMs = 0;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #patienceMs = PATIENCE_FIRST_MS;
+
+  constructor(
+    private readonly clock: Pick<BusClock, 'monotonic'>,
+    private readonly changeServer: () => void,
+  ) {}
+
+  /** Call when the server reports that a request has no subscriber. */
+  recordNoResponder(): void {
+    const nowMs = this.clock.monotonic();
+    if (nowMs - this.#lastMs > QUIET_MS) this.#restart(nowMs, PATIENCE_FIRST_MS);
+    this.#lastMs = nowMs;
+    if (++this.#failures < FAILURES_MIN || nowMs - this.#sinceMs < this.#patienceMs) return;
+    this.#restart(nowMs, Math.min(2 * this.#patienceMs, PATIENCE_MAX_MS));
+    this.changeServer();
+  }
+
+  #restart(nowMs: number, patienceMs: number): void {
+    this.#failures = 0;
+    this.#sinceMs = nowMs;
+    this.#patienceMs = patienceMs;
+  }
+}
