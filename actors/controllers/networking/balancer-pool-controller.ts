@@ -16,6 +16,7 @@ import { ingressProxyNodeFeed } from '../../../schemas/messages/ingress-proxy-no
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { balancerNode } from '../../../networking/services/balancer-addresses.js';
 import {
   choosePoolAddress,
@@ -40,6 +41,13 @@ import { assertReadable } from '../../../runtime/views/unreadable.js';
 interface SeenNode extends PoolNode {
   readonly hasEdgeLabel: boolean;
   readonly hasEdgeProblem: boolean;
+  readonly addresses: readonly string[];
+}
+
+/** A site has its own network, which may use the same addresses as the pool's. */
+function localAddressesOf({ metadata, status }: Node): string[] {
+  if (metadata.labels?.[SITE_LABEL] !== undefined) return [];
+  return (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? address : []));
 }
 
 const nodesView: ViewSpec<SeenNode> = {
@@ -54,6 +62,7 @@ const nodesView: ViewSpec<SeenNode> = {
       state,
       hasEdgeLabel: ingressProxyNodeFeed.project(object) === true,
       hasEdgeProblem,
+      addresses: localAddressesOf(node),
     };
   },
 };
@@ -104,9 +113,14 @@ export class BalancerPoolController implements Controller {
       return again(yieldMs);
     }
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
-    const address = choosePoolAddress(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
-    if (address !== service.address) assertReadable(this.#services);
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
+    // Announcing a node's address would cut that node off.
+    const used = new Set([
+      ...others.flatMap((other) => other.address ?? []),
+      ...nodes.flatMap((node) => node.addresses),
+    ]);
+    const address = choosePoolAddress(this.pool, service, used);
+    if (address !== service.address) assertReadable(this.#services);
     const endpointNodes = service.isForGateway ? proxyNodesAmong(nodes) : this.#nodesWithEndpoints(service);
     const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, endpointNodes);
     const standby = chooseStandby({ ...service, announcer }, nodes, endpointNodes);

@@ -114,3 +114,18 @@ test('the standby of an address is the node that gets it when its announcer fail
   t.deepEqual(after.map(announcerOf), standbys);
   t.true(after.every((service) => ![undefined, 'a', announcerOf(service)].includes(standbyOf(service))));
 });
+
+test("a Service gets no node's address, and gives its own up to a node that joins with it", async (t) => {
+  const pool = parseBalancerPool('192.0.2.97-192.0.2.99');
+  if (typeof pool === 'string') return t.fail(pool);
+  const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
+  await stage.start(controller);
+  const addressWith = async (node: object) => {
+    stage.store.put('nodes', node);
+    await stage.run(controller);
+    return stage.get('services', 'default', 'web').status.loadBalancer.ingress[0].ip;
+  };
+  stage.store.put('services', aService('web', { type: 'LoadBalancer' }));
+  t.is(await addressWith(aNode('a')), '192.0.2.98');
+  t.is(await addressWith(aNode('b')), '192.0.2.99');
+});
