@@ -33,6 +33,8 @@ export interface HealingPorts {
   readonly store?: Saved<HealingRecord> | undefined;
   /** Called when a neighbor is lost, since the cause may be on this machine. */
   readonly onLoss?: () => void;
+  /** Whether the machine was removed from the cluster. Its neighbors then no longer talk to it. */
+  readonly isRemoved?: () => boolean;
 }
 
 export class SiteHealing {
@@ -132,6 +134,7 @@ export class SiteHealing {
   }
 
   #findAddressObstacle(ip: string): string | undefined {
+    if (this.ports.isRemoved?.()) return 'the machine was removed from the cluster';
     const { items } = this.agent.feeds.subscribe(neighborFeed);
     if (items.size > SITE_NODES_MAX) return `the site has more than ${SITE_NODES_MAX} nodes`;
     const owner = [...items].find(([, { address }]) => address === ip)?.[0];

@@ -7,6 +7,7 @@ import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import { NEIGHBOR_KEY_ANNOTATION, NEIGHBOR_PORT } from '../../schemas/sites/neighbors.js';
 import type { MachineDependencies } from './machine.js';
 import { HEALING_FILE, NEIGHBOR_KEY_FILE } from './machine-site.js';
+import { readStanding } from './standing-file.js';
 
 interface HealingParts {
   readonly address: string;
@@ -46,6 +47,7 @@ export async function openHealing(
         holder: new LinuxAddressHolder({ ...parts, clock, logger }),
         store: fileOf(HEALING_FILE),
         onLoss: parts.onLoss,
+        isRemoved: () => readStanding(dataDirectory) === 'Revoked',
       });
     },
   };
