@@ -161,7 +161,10 @@ async function recoverAlone(
   );
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
   const workers = address === localControlPlaneNode(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
-  return `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${directory.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`;
+  const virtualIp = fleet.apiAddress
+    ? `Kubeconfigs that use the virtual IP ${fleet.apiAddress.address} do not work until the cluster has three control-plane nodes again.\n\n`
+    : '';
+  return `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${directory.kubeconfig}\n\n${virtualIp}${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`;
 }
 
 async function inspectLocalCopy(fleet: Fleet, directory: FleetDirectory, hasView: boolean) {
