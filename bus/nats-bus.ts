@@ -66,11 +66,11 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
   const name = `troupe.${cluster}.${selfToken(identity)}`;
   const onProblem = options.onProblem ?? (() => {});
   const connect = identity.role === 'agent' ? connectAgent : connectProcess;
-  const { connection, onNoResponder } = await connect({ ...options, name }, onProblem);
-  return new NatsBus(connection, subjects, { ...options, onProblem, onNoResponder });
+  const { connection, isolation } = await connect({ ...options, name }, onProblem);
+  return new NatsBus(connection, subjects, { ...options, onProblem, isolation });
 }
 
-interface Connected extends Pick<NatsBusDependencies, 'onNoResponder'> {
+interface Connected extends Pick<NatsBusDependencies, 'isolation'> {
   readonly connection: ServerConnection;
 }
 
@@ -93,7 +93,7 @@ async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem:
   reconnectPolicy.setConnected(true);
   connection.onConnection((isConnected) => reconnectPolicy.setConnected(isConnected));
   const isolation = new IsolationWatch(clock, () => changeServer(nats));
-  return { connection, onNoResponder: () => isolation.recordNoResponder() };
+  return { connection, isolation };
 }
 
 type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
@@ -102,7 +102,7 @@ type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
   readonly incomingBytesMax?: number | undefined;
   /** Whether large requests to agents are paced too. Those of agents always are. */
   readonly pacesRequests?: boolean;
-  readonly onNoResponder?: (() => void) | undefined;
+  readonly isolation?: IsolationWatch | undefined;
 };
 
 export class NatsBus implements Bus {
@@ -125,7 +125,7 @@ export class NatsBus implements Bus {
     private readonly subjects: WireSubjects,
     private readonly dependencies: NatsBusDependencies,
   ) {
-    const { clock, random, turn, onProblem, incomingBytesMax, pacesRequests, onNoResponder } = dependencies;
+    const { clock, random, turn, onProblem, incomingBytesMax, pacesRequests, isolation } = dependencies;
     const nextTransferId = () => `${subjects.instanceId}.${++this.#transfers}`;
     this.#pacedReceiver = new PacedReceiver(connection, subjects, clock, incomingBytesMax);
     const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem, incomingBytesMax);
@@ -135,7 +135,7 @@ export class NatsBus implements Bus {
     this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
     const sending = { connection, subjects, paced, turn, nextTransferId };
-    this.#requester = new Requester({ ...sending, clock, subscribeToReplies, pacesRequests, onNoResponder });
+    this.#requester = new Requester({ ...sending, clock, subscribeToReplies, pacesRequests, isolation });
     const home = subjects.role === 'host' ? subjects.home() : undefined;
     const responder = new Responder({ ...sending, onProblem, home });
     this.#servers = new WireServers(receiver, subjects, responder);

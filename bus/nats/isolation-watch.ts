@@ -7,10 +7,11 @@ const PATIENCE_FIRST_MS = 12_000;
 const PATIENCE_MAX_MS = 600_000;
 /** After this long without a failure, the agent has evidently been served. */
 const QUIET_MS = 45_000;
-const FAILURES_MIN = 4;
+const FAILURES_MIN = 3;
 
 export class IsolationWatch {
   #failures = 0;
+  #hasReply = false;
   #sinceMs = 0;
   #lastMs = Number.NEGATIVE_INFINITY;
   #patienceMs = PATIENCE_FIRST_MS;
@@ -19,6 +20,17 @@ export class IsolationWatch {
     private readonly clock: Pick<BusClock, 'monotonic'>,
     private readonly changeServer: () => void,
   ) {}
+
+  recordReply(): void {
+    this.#hasReply = true;
+  }
+
+  /** A server takes minutes to notice a route that drops packets. Hosts that answer other requests are merely busy. */
+  recordTimeout(): void {
+    if (this.#hasReply) this.#restart(this.clock.monotonic(), this.#patienceMs);
+    this.#hasReply = false;
+    this.recordNoResponder();
+  }
 
   /** Call when the server reports that a request has no subscriber. */
   recordNoResponder(): void {

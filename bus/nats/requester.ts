@@ -16,6 +16,7 @@ import type { BusClock, BusTimer, BusTurn } from '../ports.js';
 import { splitIntoChunks } from './chunks.js';
 import type { Connection } from './connection.js';
 import { HomeCache } from './home-cache.js';
+import type { IsolationWatch } from './isolation-watch.js';
 import { natsLimits } from './limits.js';
 import type { Transfer } from './paced-link.js';
 import type { PacedSender } from './paced-sender.js';
@@ -50,7 +51,7 @@ export interface RequesterDependencies {
   /** Ensures that there is a subscription to the reply pattern. */
   readonly subscribeToReplies: (pattern: string) => void;
   readonly pacesRequests?: boolean | undefined;
-  readonly onNoResponder?: (() => void) | undefined;
+  readonly isolation?: IsolationWatch | undefined;
 }
 
 export class Requester {
@@ -112,6 +113,7 @@ export class Requester {
 
   /** Handles a batch of replies. Throws MalformedMessageError. */
   handleReplies(records: readonly AnswerRecord[], home: unknown): void {
+    this.dependencies.isolation?.recordReply();
     for (const [number, isRejection, value] of records) {
       const request = this.#sent.get(number);
       if (!request) continue;
@@ -137,7 +139,7 @@ export class Requester {
    * requests.
    */
   handleNoResponders(wire: string): void {
-    this.dependencies.onNoResponder?.();
+    this.dependencies.isolation?.recordNoResponder();
     const token = wire.slice(wire.lastIndexOf('.') + 1);
     const [first = 0, count = 0] = token.split('-').map(Number);
     for (let number = first; number < first + Math.min(count, natsLimits.batchMax); number++) {
@@ -181,6 +183,7 @@ export class Requester {
   #expire(request: PendingRequest): void {
     const { subject, ask } = request;
     this.#homes.delete(subject);
+    this.dependencies.isolation?.recordTimeout();
     // The node may have moved to a host that ignores paced transfers.
     if (request.upload) this.dependencies.paced.setSession(request.upload.wire, undefined);
     this.#deliver(request, rejection(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));

@@ -14,18 +14,20 @@ const CHECK_ROUTES = 'over NATS: check the routes between the NATS servers';
 export class HostAnnouncements {
   readonly #subscription: Subscription;
   #heardMs: number;
-  /** By owner of a shard: when it was last heard, or first found to be an owner. */
-  #ownersHeardMs = new Map<string, number>();
+  readonly #startedMs: number;
+  /** By host: when it was last heard, unless that is too long ago. A host announces itself before it claims shards. */
+  readonly #heardMsByHost = new Map<string, number>();
 
   constructor(
     bus: Pick<Bus, 'subscribe'>,
     private readonly clock: Pick<Clock, 'monotonic'>,
   ) {
-    this.#heardMs = clock.monotonic();
+    this.#heardMs = this.#startedMs = clock.monotonic();
     this.#subscription = bus.subscribe(hostsSubject, (message) => {
       this.#heardMs = clock.monotonic();
-      const { host } = message as HostMessage;
-      if (this.#ownersHeardMs.has(host)) this.#ownersHeardMs.set(host, this.#heardMs);
+      for (const [host, atMs] of this.#heardMsByHost)
+        if (this.#heardMs - atMs > OWNER_SILENCE_MAX_MS) this.#heardMsByHost.delete(host);
+      this.#heardMsByHost.set((message as HostMessage).host, this.#heardMs);
     });
   }
 
@@ -36,9 +38,8 @@ export class HostAnnouncements {
 
   /** `owners` are hosts with a lease and shards. Requests for the shards of one that is not heard fail. */
   findUnheard(owners: readonly string[]): string | undefined {
-    const nowMs = this.clock.monotonic();
-    this.#ownersHeardMs = new Map(owners.map((host) => [host, this.#ownersHeardMs.get(host) ?? nowMs]));
-    const unheard = owners.find((host) => nowMs - this.#ownersHeardMs.get(host)! > OWNER_SILENCE_MAX_MS);
+    const oldestMs = this.clock.monotonic() - OWNER_SILENCE_MAX_MS;
+    const unheard = owners.find((host) => (this.#heardMsByHost.get(host) ?? this.#startedMs) < oldestMs);
     return unheard && `host ${unheard} cannot be reached ${CHECK_ROUTES}`;
   }
 

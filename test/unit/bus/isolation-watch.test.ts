@@ -17,3 +17,16 @@ test('an agent keeps its server through takeovers', (t) => {
 test('an agent that keeps finding no host changes its server, ever more rarely', (t) => {
   t.deepEqual(movesAfter(Array.from({ length: 100 }, (_, i) => 2 * i)), [12, 36, 84, 180]);
 });
+
+test('timeouts move an agent only if no reply arrives between them', (t) => {
+  const countMoves = (isAnswered: boolean) => {
+    let [nowMs, moves] = [0, 0];
+    const watch = new IsolationWatch({ monotonic: () => nowMs }, () => moves++);
+    for (; nowMs <= 30_000; nowMs += 10_000) {
+      if (isAnswered) watch.recordReply();
+      watch.recordTimeout();
+    }
+    return moves;
+  };
+  t.deepEqual([countMoves(false), countMoves(true)], [1, 0]);
+});
