@@ -29,6 +29,7 @@ import { Receiver } from './nats/receiver.js';
 import { ReconnectPolicy } from './nats/reconnect-policy.js';
 import { notServedHandler, WireServers } from './nats/servers.js';
 import { NatsStreams, type StreamHandler } from './nats/streams.js';
+import { SubscriptionLimit } from './nats/subscription-limit.js';
 import { parseAnswers, encodeEnvelope, type Envelope, kinds } from './nats/wire.js';
 import { type BusIdentity, selfToken, WireSubjects } from './nats/wire-subjects.js';
 import { WireEvents } from './nats/wire-events.js';
@@ -66,11 +67,11 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
   const name = `troupe.${cluster}.${selfToken(identity)}`;
   const onProblem = options.onProblem ?? (() => {});
   const connect = identity.role === 'agent' ? connectAgent : connectProcess;
-  const { connection, isolation } = await connect({ ...options, name }, onProblem);
-  return new NatsBus(connection, subjects, { ...options, onProblem, isolation });
+  const { connection, ...watches } = await connect({ ...options, name }, onProblem);
+  return new NatsBus(connection, subjects, { ...options, onProblem, ...watches });
 }
 
-interface Connected extends Pick<NatsBusDependencies, 'isolation'> {
+interface Connected extends Pick<NatsBusDependencies, 'isolation' | 'subscriptionLimit'> {
   readonly connection: ServerConnection;
 }
 
@@ -81,7 +82,9 @@ async function connectProcess(
   const canFailOver = options.followedServers !== undefined || options.servers.length > 1;
   const defaultIntervalMs = canFailOver ? natsLimits.failoverPingIntervalMs : natsLimits.pingIntervalMs;
   const { clock, random, pingIntervalMs = defaultIntervalMs } = options;
-  return { connection: new ServerConnection(await connectNats(options, random), clock, onProblem, { pingIntervalMs }) };
+  const nats = await connectNats(options, random);
+  const connection = new ServerConnection(nats, clock, onProblem, { pingIntervalMs });
+  return { connection, subscriptionLimit: new SubscriptionLimit(nats, clock) };
 }
 
 /** An agent may be behind a slow or metered link, so it backs off and checks the connection's liveness itself. */
@@ -103,6 +106,7 @@ type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
   /** Whether large requests to agents are paced too. Those of agents always are. */
   readonly pacesRequests?: boolean;
   readonly isolation?: IsolationWatch | undefined;
+  readonly subscriptionLimit?: SubscriptionLimit | undefined;
 };
 
 export class NatsBus implements Bus {
@@ -212,6 +216,11 @@ export class NatsBus implements Bus {
 
   onGap(listener: () => void): Subscription {
     return this.connection.onGap(listener);
+  }
+
+  /** Whether the server has refused subscriptions because of its `max_subscriptions`. */
+  lacksSubscriptions(): boolean {
+    return this.dependencies.subscriptionLimit?.isExceeded ?? false;
   }
 
   traffic(): BusTraffic {

@@ -34,6 +34,7 @@ export interface HostMembershipDependencies {
   /** The host's name, which is stable across restarts and ranks it for shards. */
   readonly host: string;
   readonly settings?: HostAnnouncement['settings'];
+  readonly lacksSubscriptions?: (() => boolean) | undefined;
 }
 
 export class HostMembership {
@@ -386,6 +387,7 @@ export class HostMembership {
       podRoutes: this.routes['pods'],
       routes: this.routes,
       settings: this.dependencies.settings,
+      lacksSubscriptions: this.dependencies.lacksSubscriptions?.(),
     };
     this.dependencies.bus.publish(hostsSubject, message);
   }

@@ -70,6 +70,7 @@ const ASK_BATCHES_PER_READ = 128;
 const PROBE_EVERY_MS = 1_000;
 const SWEEP_EVERY_MS = 30_000;
 const UNSAFE_SETTING = 'the store rejects writes because a Redis setting is unsafe: see the log';
+const REPLICAS_MISSING = 'the store rejects writes because too few Redis replicas confirm them: start or repair one';
 const CLUSTER_LOST = "the store rejects requests because a Redis server has lost the cluster's data: restore a backup";
 
 export class RedisStore implements SnapshotStore {
@@ -142,6 +143,7 @@ export class RedisStore implements SnapshotStore {
       ...(this.#memory.isLow ? [MEMORY_FULL] : []),
       ...(this.#settings.isUnsafe ? [UNSAFE_SETTING] : []),
       ...(this.#refusesForDisk ? [`the store rejects writes because ${DISK_REFUSAL}`] : []),
+      ...(this.#replicas.areMissing ? [REPLICAS_MISSING] : []),
       ...(this.#links.isClusterLost ? [CLUSTER_LOST] : []),
     ];
   }

@@ -32,7 +32,9 @@ export interface HostAnnouncement {
   readonly hasSplitShards?: boolean;
   /** Whether the host's commits update the store's indexes. Absent from earlier releases. */
   readonly updatesIndexes?: boolean;
-  /** By flag: the settings that must match on all hosts, without defaults. Absent from earlier releases. */
+  /** NATS has refused some of the host's subscriptions, so some of its shards get no requests. */
+  readonly lacksSubscriptions?: boolean | undefined;
+  /** By flag: the settings that must match on all hosts. Absent from earlier releases. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
 }
 

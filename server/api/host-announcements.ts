@@ -15,6 +15,7 @@ export class HostAnnouncements {
   readonly #subscription: Subscription;
   #heardMs: number;
   readonly #startedMs: number;
+  #limited: { readonly host: string; readonly atMs: number } | undefined;
   /** By host: when it was last heard, unless that is too long ago. A host announces itself before it claims shards. */
   readonly #heardMsByHost = new Map<string, number>();
 
@@ -23,15 +24,20 @@ export class HostAnnouncements {
     private readonly clock: Pick<Clock, 'monotonic'>,
   ) {
     this.#heardMs = this.#startedMs = clock.monotonic();
-    this.#subscription = bus.subscribe(hostsSubject, (message) => {
+    this.#subscription = bus.subscribe(hostsSubject, (received) => {
+      const message = received as HostMessage;
       this.#heardMs = clock.monotonic();
       for (const [host, atMs] of this.#heardMsByHost)
         if (this.#heardMs - atMs > OWNER_SILENCE_MAX_MS) this.#heardMsByHost.delete(host);
-      this.#heardMsByHost.set((message as HostMessage).host, this.#heardMs);
+      this.#heardMsByHost.set(message.host, this.#heardMs);
+      if (message.kind === 'announced' && message.lacksSubscriptions)
+        this.#limited = { host: message.host, atMs: this.#heardMs };
     });
   }
 
   get failure(): string | undefined {
+    if (this.#limited && this.clock.monotonic() - this.#limited.atMs < limits.leaseTtlMs)
+      return `NATS refuses subscriptions of host ${this.#limited.host}: raise or remove its max_subscriptions`;
     const isSilent = this.clock.monotonic() - this.#heardMs > SILENCE_MAX_MS;
     return isSilent ? `no host can be reached ${CHECK_ROUTES}` : undefined;
   }

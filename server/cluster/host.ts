@@ -164,7 +164,8 @@ export async function startHostProcess(
   const settings = matchingSettingsOf(options, scheduler);
   const peers = await retryUntilAvailable(context, () => joinCheck.findPeers(leases)).finally(() => joinCheck.stop());
   for (const warning of describeMismatches(settings, peers)) context.progress.print(warning);
-  const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched, settings });
+  const announced = { settings, lacksSubscriptions: () => nats.lacksSubscriptions() };
+  const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched, ...announced });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
   const caches = container.resolve(TypeCaches);

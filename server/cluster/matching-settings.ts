@@ -1,4 +1,4 @@
-/** The flags of controllers that run on any one host, and so apply only if all hosts have the same. Pure. */
+/** The flags that apply only if all hosts have the same, because any host may run a controller or commit a write. Pure. */
 import { createHash } from 'node:crypto';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { HostAnnouncement } from '../../schemas/messages/hosts.js';
@@ -6,6 +6,7 @@ import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import type { PodRangeFlags } from '../flags/pod-range-flags.js';
+import type { ClusterOptions } from './settings.js';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -13,10 +14,16 @@ const digestOf = (value: object): string =>
   `a configuration with the digest ${createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 8)}`;
 
 export function matchingSettingsOf(
-  flags: PodRangeFlags & BalancerPoolFlag & NodeGraceFlag & ImagePullsFlag,
+  flags: PodRangeFlags &
+    BalancerPoolFlag &
+    NodeGraceFlag &
+    ImagePullsFlag &
+    Partial<Pick<ClusterOptions, 'durability' | 'replicas'>>,
   scheduler: SchedulerConfiguration | undefined,
 ): Settings {
   const values = {
+    '--durability': flags.durability,
+    '--replicas': flags.replicas,
     '--cluster-cidr': flags.clusterCidr,
     '--node-cidr-mask-size': flags.nodeCidrMaskSize,
     '--load-balancer': flags.loadBalancer,

@@ -45,8 +45,9 @@ export interface HostIdentity {
   readonly host: string;
   readonly leases: HostLeases;
   readonly leaseThread: LeaseThread;
-  /** Announced to the other hosts. */
+  /** These two are announced. See HostAnnouncement. */
   readonly settings?: Readonly<Record<string, string>>;
+  readonly lacksSubscriptions?: () => boolean;
   /** Whether API clients watch through this process. Only then do its caches keep past changes, and all pods. */
   readonly isWatched: boolean;
 }

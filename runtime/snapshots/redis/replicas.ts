@@ -38,6 +38,11 @@ export class Replicas {
     return Math.max(this.#configured, this.route?.current.replicas ?? 0);
   }
 
+  /** A process that only reads learns this from the server's INFO. */
+  get areMissing(): boolean {
+    return this.#behind || (this.link.info?.goodReplicas ?? this.#count) < this.#count;
+  }
+
   close(): void {
     this.#closed = true;
   }

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { hostsSubject } from '../../../../bus/subjects.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
@@ -84,6 +85,17 @@ test('a gateway is not ready while it does not hear a host that keeps its shards
   await split('ab|c', 20_000);
   t.regex(gateway.findUnheard(['b', 'c'])!, /^host c cannot be reached/);
   t.is(gateway.findUnheard(['b']), undefined);
+});
+
+test('a gateway is not ready while NATS refuses the subscriptions of a host', async (t) => {
+  const { clock, buses, split } = await startHosts('ab');
+  const gateway = new HostAnnouncements(buses.get('a')!, clock);
+  const announcement = { kind: 'announced', host: 'c', storeGeneration: 0, lacksSubscriptions: true };
+  buses.get('b')!.publish(hostsSubject, announcement);
+  await split('ab', 500);
+  t.regex(gateway.failure!, /host c: raise or remove its max_subscriptions/);
+  await split('ab', 3_000);
+  t.is(gateway.failure, undefined);
 });
 
 test('a host that starts on the winning side does not bring back those on the other', async (t) => {
