@@ -6,6 +6,7 @@ import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/a
 import { followUpLine, displayPath } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { issueCertificate, type IssuedCertificate, type CertificateSpec } from './issue-certificate.js';
+import { findIssuerId, readTrustedCas } from './trusted-cas.js';
 import { readUsers, writeUser } from './user-records.js';
 import { userCommand } from './user-command.js';
 import { stdout } from '../../../server/process/terminal.js';
@@ -35,7 +36,8 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
     const facts = { ...clusterOf(client, options.server), user: issued, userName: name };
     writeFileSync(file, kubeconfig(facts), { mode: 0o600, flag: 'wx' });
     const [since, until] = [issued.sinceMs, issued.untilMs].map((ms) => new Date(ms).toISOString());
-    await writeUser(client, { ...known, name, groups, since: since!, until: until! }, issued.sinceMs);
+    const issuer = findIssuerId(issued.certificatePem, await readTrustedCas(client));
+    await writeUser(client, { ...known, name, groups, issuer, since: since!, until: until! }, issued.sinceMs);
     const mayAll = await hasFullAccess(client, wanted);
     for (const line of report(file, facts.server, wanted, until!, mayAll)) stdout.line(line);
   } finally {

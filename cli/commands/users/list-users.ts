@@ -1,20 +1,18 @@
 /** `troupe user list`: lists users with their groups and certificate expiry. */
-import { X509Certificate } from 'node:crypto';
-import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import type { RegisteredUser } from '../../../schemas/kinds/access/user-registry.js';
 import { columnsOf } from '../../output/table.js';
+import { keyIdOf, readTrustedCas } from './trusted-cas.js';
 import { readUsers } from './user-records.js';
 import { userCommand } from './user-command.js';
 import { stdout } from '../../../server/process/terminal.js';
 
-const TRUSTED_CAS = '/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt';
-
 export async function listUsers(options: ConnectOptions & { readonly output?: string }): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    const trustedSinceMs = await readTrustedSinceMs(client);
+    const trusted = (await readTrustedCas(client)).map(keyIdOf);
     const users = [...(await readUsers(client)).values()]
-      .flatMap((user) => listedOf(user, trustedSinceMs))
+      .flatMap((user) => listedOf(user, trusted))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
     if (options.output === 'json') stdout.json(users);
     else stdout.lines(linesOf(users, Date.now(), options));
@@ -31,18 +29,11 @@ interface Listed {
   readonly caRotated?: true;
 }
 
-/** No certificate that is older than all trusted CAs is valid. */
-async function readTrustedSinceMs(client: ClusterClient): Promise<number> {
-  const published = await client.get<{ data?: Record<string, string> }>(TRUSTED_CAS).catch((error: unknown) => {
-    if (!(error instanceof ServerError)) throw error;
-  });
-  const pems = published?.data?.['ca.crt']?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  return pems ? Math.min(...pems.map((pem) => Date.parse(new X509Certificate(pem).validFrom))) : 0;
-}
-
-export function listedOf({ name, groups, since = '', until }: RegisteredUser, trustedSinceMs: number): Listed[] {
+/** `trusted` has the key IDs of the CAs, or none if they are unknown. */
+function listedOf({ name, groups, issuer, until }: RegisteredUser, trusted: readonly string[]): Listed[] {
   if (until === undefined) return [];
-  return [{ name, groups, until, ...(Date.parse(since) < trustedSinceMs && { caRotated: true }) }];
+  const isRotated = issuer !== undefined && trusted.length > 0 && !trusted.includes(issuer);
+  return [{ name, groups, until, ...(isRotated && { caRotated: true }) }];
 }
 
 function linesOf(users: readonly Listed[], nowMs: number, connection: ConnectOptions): string[] {

@@ -56,10 +56,14 @@ check(
     });
     await cluster.redis.control.hset('{troupe/}:cluster', 'format', '2');
 
+    const runUser = (...words: string[]) => runTroupe(['user', ...words, '--kubeconfig', cluster.kubeconfig]);
+    await allTrust(Boolean);
+    await runUser('add', 'bob', '--out', `${hers}.bob`);
+
     t.regex((await rotate('begin')).stdout, /server certificates are still signed by the old one/);
     const [, newPem] = await allTrust((pem) => certificatesIn(pem).length === 2);
     t.false(new X509Certificate(newPem!).verify(new X509Certificate(oldPem).publicKey));
-    await runTroupe(['user', 'add', 'ann', '--kubeconfig', cluster.kubeconfig, '--out', hers]);
+    await runUser('add', 'ann', '--out', hers);
     t.deepEqual([await answerTo(first), await answerTo(hers)], [200, 200]);
 
     await rotate('switch');
@@ -82,5 +86,10 @@ check(
     t.deepEqual(await allTrust((pem) => certificatesIn(pem).length === 1), [newPem]);
     await until(async () => watch.socket.destroyed, Boolean);
     t.deepEqual([(await asOld()).status, await answerTo(hers)], ['401', 200]);
+    const listed = await until(
+      async () => (await runUser('list')).stdout,
+      (text) => text.includes('invalid'),
+    );
+    t.regex(listed, /^ann .*\d\nbob .*invalid since a CA rotation$/m);
   },
 );
