@@ -5,15 +5,12 @@ import type { BusClock } from '../ports.js';
 const PATIENCE_FIRST_MS = 12_000;
 /** While all hosts are down, every server looks isolated, so the moves become rare. */
 const PATIENCE_MAX_MS = 600_000;
-/** After this long without a failure, the agent has evidently been served. */
-const QUIET_MS = 45_000;
 const FAILURES_MIN = 3;
 
 export class IsolationWatch {
   #failures = 0;
-  #hasReply = false;
+  #hasReply = true;
   #sinceMs = 0;
-  #lastMs = Number.NEGATIVE_INFINITY;
   #patienceMs = PATIENCE_FIRST_MS;
 
   constructor(
@@ -25,18 +22,11 @@ export class IsolationWatch {
     this.#hasReply = true;
   }
 
-  /** A server takes minutes to notice a route that drops packets. Hosts that answer other requests are merely busy. */
-  recordTimeout(): void {
-    if (this.#hasReply) this.#restart(this.clock.monotonic(), this.#patienceMs);
-    this.#hasReply = false;
-    this.recordNoResponder();
-  }
-
-  /** Call when the server reports that a request has no subscriber. */
-  recordNoResponder(): void {
+  /** Call when a request has no subscriber, or times out. A server takes minutes to notice a route that drops packets. */
+  recordFailure(): void {
     const nowMs = this.clock.monotonic();
-    if (nowMs - this.#lastMs > QUIET_MS) this.#restart(nowMs, PATIENCE_FIRST_MS);
-    this.#lastMs = nowMs;
+    if (this.#hasReply) this.#restart(nowMs, PATIENCE_FIRST_MS);
+    this.#hasReply = false;
     if (++this.#failures < FAILURES_MIN || nowMs - this.#sinceMs < this.#patienceMs) return;
     this.#restart(nowMs, Math.min(2 * this.#patienceMs, PATIENCE_MAX_MS));
     this.changeServer();

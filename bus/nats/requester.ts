@@ -139,7 +139,7 @@ export class Requester {
    * requests.
    */
   handleNoResponders(wire: string): void {
-    this.dependencies.isolation?.recordNoResponder();
+    this.dependencies.isolation?.recordFailure();
     const token = wire.slice(wire.lastIndexOf('.') + 1);
     const [first = 0, count = 0] = token.split('-').map(Number);
     for (let number = first; number < first + Math.min(count, natsLimits.batchMax); number++) {
@@ -183,7 +183,7 @@ export class Requester {
   #expire(request: PendingRequest): void {
     const { subject, ask } = request;
     this.#homes.delete(subject);
-    this.dependencies.isolation?.recordTimeout();
+    this.dependencies.isolation?.recordFailure();
     // The node may have moved to a host that ignores paced transfers.
     if (request.upload) this.dependencies.paced.setSession(request.upload.wire, undefined);
     this.#deliver(request, rejection(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));

@@ -19,6 +19,7 @@ export class JoinCheck {
   readonly #heard = new Map<string, HostAnnouncement>();
   readonly #subscription: Subscription;
   readonly #startedMs: number;
+  #heardMs = 0;
 
   /** It listens from now on, so that the wait overlaps with the rest of the host's start. */
   constructor(
@@ -28,24 +29,27 @@ export class JoinCheck {
     this.#startedMs = clock.monotonic();
     this.#subscription = bus.subscribe(hostsSubject, (received) => {
       const message = received as HostMessage;
-      if (message.kind === 'announced') this.#heard.set(message.host, message);
+      if (message.kind !== 'announced') return;
+      this.#heard.set(message.host, message);
+      this.#heardMs = clock.monotonic();
     });
   }
 
   /** Returns the announcements of this store's hosts. Throws StoreUnusableError if only other hosts are heard. */
   async findPeers(leases: Pick<HostLeases, 'listLive'>): Promise<HostAnnouncement[]> {
-    const untilMs = this.clock.monotonic() + FOREIGN_AFTER_MS;
     if (this.#heard.size === 0) await this.#listenUntil(this.#startedMs + LISTEN_MS);
-    while (this.#heard.size > 0) {
-      const heard = [...this.#heard.values()];
+    if (this.#heard.size === 0) return [];
+    const foreignFromMs = this.clock.monotonic() + FOREIGN_AFTER_MS;
+    // A busy host misses announcements, so only a long silence shows that it has stopped.
+    while (this.clock.monotonic() - this.#heardMs < FOREIGN_AFTER_MS) {
+      const [heard, heardMs] = [[...this.#heard.values()], this.#heardMs];
       const live = await leases.listLive();
       const peers = heard.filter(({ incarnation }) => live.includes(incarnation));
       if (peers.length > 0) return peers;
-      if (this.clock.monotonic() > untilMs)
+      if (heardMs > foreignFromMs)
         throw new StoreUnusableError(
           `host ${heard[0]!.host} of this cluster runs on the same NATS, but uses another store: give all hosts the same --store, or choose another --cluster`,
         );
-      this.#heard.clear();
       await this.#listenUntil(this.clock.monotonic() + LISTEN_MS);
     }
     return [];

@@ -87,6 +87,8 @@ export class RedisStore implements SnapshotStore {
   readonly #settings: SettingsWatch;
   /** The types known to be in the cluster's type list on the current server. */
   #listed = new Set<StoreType>();
+  /** The types that were seen with a revision. If one has none later, the server may have been emptied. */
+  readonly #written = new Set<StoreType>();
   #timers: Timer[] = [];
   #closed = false;
   #refusesForDisk = false;
@@ -316,7 +318,10 @@ export class RedisStore implements SnapshotStore {
     const found = Promise.all(types.map(read));
     await Promise.all([found, reader.assertPrimary()]);
     const newest = new Map(await found);
-    if ([...newest.values()].some(({ revision }) => revision === 0)) await this.#links.verifyAgain(reader);
+    for (const [type, { revision }] of newest) {
+      if (revision > 0) this.#written.add(type);
+      else if (this.#written.has(type)) await this.#links.verifyAgain(reader);
+    }
     return newest;
   }
 

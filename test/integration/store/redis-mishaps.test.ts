@@ -18,6 +18,7 @@ real('after FLUSHALL, no type looks empty and no shard can be claimed', async (t
     await openStore(t, server),
   ];
   await revisionOf(claiming, put(await owned(claiming, 'host-a~1'), 'a', 0));
+  await asking.newest([TYPE]);
   await server.control.flushall();
   const lost = { instanceOf: StoreUnavailableError, message: /now has no cluster/ };
   await t.throwsAsync(loadAll(loading), lost);

@@ -43,6 +43,11 @@ test('a host does not join hosts that keep running without a lease in its store'
   );
 });
 
+test('a host of another store is noticed although it misses most announcements', async (t) => {
+  const rarely = (nowMs: number) => (nowMs % 3_000 === 600 ? announcement('a~1') : undefined);
+  await t.throwsAsync(findPeers(rarely, []), { message: /uses another store/ });
+});
+
 test('a host that has just lost its lease does not count as one of another store', async (t) => {
   t.deepEqual(await findPeers((nowMs) => (nowMs < 2_000 ? announcement('a~1') : undefined), []), []);
   t.like(await findPeers((nowMs) => announcement(nowMs < 2_000 ? 'a~1' : 'a~2'), ['a~2']), [{ incarnation: 'a~2' }]);
