@@ -2,11 +2,11 @@
 import { Redis } from 'ioredis';
 import { clientTlsOptions } from '../../bus/dial/client-tls.js';
 import { endpointOf } from '../../bus/dial/proxy.js';
+import { BRIEF_CONNECTION, connectWithCause } from '../../runtime/snapshots/redis/brief-connection.js';
 import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import type { RedisStoreOptions } from '../../runtime/snapshots/redis/redis-open.js';
 import { parseServerInfo } from '../../runtime/snapshots/redis/server-info.js';
 import type { AddedServer } from '../../runtime/snapshots/servers/store-map.js';
-import { BRIEF_CONNECTION, connectWithCause } from '../health/brief-redis.js';
 import { compareCopies, positionCommand } from './data-position.js';
 import type { DataPosition } from './view.js';
 

@@ -2,7 +2,7 @@
 import { Redis } from 'ioredis';
 import { clientTlsOptions } from '../../bus/dial/client-tls.js';
 import type { Endpoint } from '../../bus/dial/proxy.js';
-import { BRIEF_CONNECTION, connectWithCause } from './brief-redis.js';
+import { BRIEF_CONNECTION, connectWithCause } from '../../runtime/snapshots/redis/brief-connection.js';
 import { closeOnAbort, type ProbeTarget, withDeadline } from './probe.js';
 
 export type RedisCall = (command: string, ...args: string[]) => Promise<string | null>;
