@@ -107,6 +107,10 @@ export function workReportOf(work: Work): WorkReport {
 /** The condition of a StatefulSet or DaemonSet at the hub. Its time is that of the last progress. */
 export const ROLLED_OUT = 'RolledOut';
 
+/** The condition of a workload whose pods run in members. It is False while any replica is missing there. */
+export const REPLICAS_AVAILABLE = 'ReplicasAvailable';
+export const shortfallReasons = { all: 'NoneAvailable', rejected: 'FailedCreate', some: 'SomeUnavailable' } as const;
+
 export const isHalt = ({ reason }: { readonly reason?: string | undefined }): boolean => reason === 'RolloutHalted';
 
 /** Whether the reason needs action. An unreachable member is reported by itself. */

@@ -34,6 +34,7 @@ export const problemReasons = {
   Unschedulable: ['KubePodUnschedulable', 'critical'],
   StartBlocked: ['KubeContainerWaiting', 'critical'],
   CreateFailed: ['KubeDeploymentReplicasMismatch', 'critical'],
+  WorkloadDown: ['WorkloadDown', 'critical'],
   NotReady: ['KubePodNotReady', 'warning'],
   PodFailed: ['KubePodNotReady', 'warning'],
   RolloutStuck: ['KubeDeploymentRolloutStuck', 'warning'],

@@ -30,6 +30,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   Unschedulable: 'Unschedulable',
   StartBlocked: 'Start blocked',
   CreateFailed: 'Pods rejected',
+  WorkloadDown: 'Workload down',
   NotReady: 'Not ready',
   PodFailed: 'Pod failed',
   RolloutStuck: 'Rollout stuck',

@@ -23,6 +23,17 @@ function checkedStatus(status: Readonly<Record<string, unknown>> = {}): Record<s
   return { ...status, ...Object.fromEntries(counts), conditions: [status['conditions']].flat().filter(isJsonObject) };
 }
 
+/** Enough for the oldest runs, which show whether a run that has not succeeded is still going on. */
+const ACTIVE_JOBS_MAX = 32;
+
+/** A scheduled run has the same name in all members, and is listed once. */
+function withActiveJobs(status: object, statuses: readonly Readonly<Record<string, unknown>>[]): object {
+  const references = statuses.flatMap(({ active }) => (Array.isArray(active) ? active.filter(isJsonObject) : []));
+  const names = [...new Set(references.map(({ name }) => String(name)))].sort().slice(0, ACTIVE_JOBS_MAX);
+  const active = names.map((name) => ({ apiVersion: 'batch/v1', kind: 'Job', name }));
+  return active.length > 0 ? { ...status, active } : status;
+}
+
 export async function reportDuplicatedBatch(
   state: ObjectState,
   members: readonly Member[],
@@ -38,7 +49,12 @@ export async function reportDuplicatedBatch(
     (member) => member.isActive || (!member.isFenced && (awaitsAll || isFinished(member))),
   );
   const statuses = counted.map((member) => checkedStatus(statusIn(member)));
-  const status = isJob ? jobStatusOf(object as Job, statuses) : cronJobStatusOf(object, statuses);
+  const status = isJob
+    ? jobStatusOf(object as Job, statuses)
+    : withActiveJobs(
+        cronJobStatusOf(object, statuses),
+        counted.map((member) => statusIn(member) ?? {}),
+      );
   const namesOf = (holds: (member: Member) => boolean) => counted.filter(holds).map(({ name }) => name);
   const problems: PlacementProblem[] = [
     ...deliveryProblems(

@@ -23,7 +23,7 @@ import { problemWithCause } from './problems.js';
 import { reportDuplicatedBatch } from './report-duplicated-batch.js';
 import { customWorkloadStatusOf } from './status/custom-workload-status.js';
 import { progressDeadlineMs } from './status/deployment-conditions.js';
-import { type Progress, progressOf } from './status/member-progress.js';
+import { conditionIn, type Progress, progressOf } from './status/member-progress.js';
 import { combineCounts, describeRollout } from './status/replica-counts.js';
 import { RevisionSets } from './status/revision-sets.js';
 import { type WorkloadReport, workloadStatusOf } from './status/workload-status.js';
@@ -61,6 +61,14 @@ function isSettled({ type, object }: Source, progress: Progress): boolean {
   return isObserved && replicas === desired && available >= desired && updated >= desired - kept;
 }
 
+function describeRejectedPods({ works }: ObjectState, members: readonly Member[]): string | undefined {
+  const causes = members.flatMap(({ name, isActive }) => {
+    const failure = isActive ? conditionIn(works.get(name)?.object?.status, 'ReplicaFailure') : undefined;
+    return failure?.reason === 'FailedCreate' ? [[name, String(failure.message)] as const] : [];
+  });
+  return problemWithCause('FailedCreate', causes, 'pods are rejected by')[0]?.message;
+}
+
 function reportOf(state: ObjectState, assignment: Assignment, context: ReportContext): WorkloadReport {
   const { source, works } = state;
   const { mode, shares, members } = assignment;
@@ -92,6 +100,7 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
     isComplete: isFinished || (isPlaced && unplaced === 0 && counted.every((one) => isSettled(source, one))),
     problems: isFinished ? [] : problems,
     failure: (halt ?? timeout)?.message,
+    rejection: describeRejectedPods(state, members),
     ownerStatus: ownerWork?.object?.status,
     nowMs: context.clock.now(),
   };

@@ -13,6 +13,7 @@ import type { Placement } from '../../../schemas/federation/placement.js';
 import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
+import { findShortfall } from './member-workload-findings.js';
 
 const PLACEMENT_ADVICE = 'Correct the object or its Placement, or what the message names.';
 /** As a Deployment's default progress deadline. */
@@ -45,7 +46,7 @@ export const withPropagation =
     if (workload.metadata.annotations?.[COPY_OF_ANNOTATION])
       return find(workload).filter(({ reason }) => reason !== 'RolloutStuck');
     const condition = conditionWith(workload, 'Propagated', 'False');
-    if (!condition || !isFailure(condition)) return [...find(workload), ...findStall(workload)];
+    if (!condition || !isFailure(condition)) return withShortfall(workload, find(workload));
     const common = { sinceMs: sinceOf(workload, condition), cause: capitalized(condition.message) };
     if (!isHalt(condition) && condition.reason !== 'RolloutFailed')
       return [...find(workload), { ...common, reason: 'PlacementFailing', graceMs: MINUTE, advice: PLACEMENT_ADVICE }];
@@ -59,6 +60,13 @@ export const withPropagation =
       },
     ];
   };
+
+/** A shortfall and a stuck rollout have the same cause, so only the more specific one is reported. */
+function withShortfall(workload: KubeObject, own: readonly Finding[]): Finding[] {
+  if (own.some(({ reason }) => reason === 'RolloutStuck')) return [...own];
+  const shortfall = findShortfall(workload);
+  return [...own, ...(shortfall.length > 0 ? shortfall : findStall(workload))];
+}
 
 /** With `OnDelete`, old pods stay on purpose. */
 function findStall(workload: KubeObject): Finding[] {

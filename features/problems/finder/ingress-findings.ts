@@ -3,20 +3,16 @@ import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import type { IIngressBackend } from '../../../schemas/api/networking-v1.js';
 import { type HostClaim, hostClaimOf, ingressSpecOf, takesHostOf } from '../../../schemas/domains/host-claims.js';
 import { CLUSTER_ISSUER, ENABLE_ADVICE } from '../../../schemas/domains/issuance.js';
-import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import { type KubeObject, keyOf, type Service } from '../../../schemas/meta/object.js';
 import { stackOf } from '../../../schemas/stacks/stack-labels.js';
-import { type Finding, type Lookup, SECOND, timeOr } from './finding.js';
+import { type Finding, SECOND, timeOr } from './finding.js';
+import { isForMembers } from './member-workload-findings.js';
 
 export const INGRESSES = 'ingresses.networking.k8s.io';
 /** An Ingress is usually applied together with what it refers to. */
 const GRACE_MS = 15 * SECOND;
 /** AWS's controller reads such a backend from an annotation. */
 const NO_SERVICE_PORT = 'use-annotation';
-
-/** Members serve the Ingresses of a federated namespace, with objects that the hub may lack. */
-const isForMembers = async ({ metadata }: KubeObject, lookup: Lookup): Promise<boolean> =>
-  isFederated((await lookup('namespaces', metadata.namespace!))?.metadata);
 
 function findMissingBackend(
   ingress: KubeObject,

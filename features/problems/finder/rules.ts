@@ -9,6 +9,7 @@ import { findDirectoryFailure, findInManifestFile, isDirectoryFailure } from './
 import { findInHelmChart } from './helm-findings.js';
 import { findInIngress, INGRESSES } from './ingress-findings.js';
 import { findInCertificate, findInCertificateRequest, findInChallenge, findInIssuer } from './certificate-findings.js';
+import { findFailingCronJob, findShortfall, findUnstartedJob } from './member-workload-findings.js';
 import { findInPod } from './pod-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
@@ -37,6 +38,8 @@ const sinkRules = [
   ),
 ];
 
+const findInReplicaSet = (set: KubeObject): Finding[] => [...findReplicaFailure(set), ...findShortfall(set)];
+
 /** Nodes come first, because a failed node explains its pods. Pods explain their owners, so they come next. */
 export const rules: readonly Rule[] = [
   { type: 'nodes', find: (node) => [...findInNode(node), ...findOutage(node)] },
@@ -44,13 +47,14 @@ export const rules: readonly Rule[] = [
   { type: 'deployments.apps', find: withPropagation(findInDeployment) },
   {
     type: 'replicasets.apps',
-    find: findReplicaFailure,
+    find: findInReplicaSet,
     concerns: ({ ties }) => controllerOf({ metadata: ties })?.kind !== 'Deployment',
   },
-  { type: 'replicationcontrollers', find: findReplicaFailure },
+  { type: 'replicationcontrollers', find: findInReplicaSet },
   { type: 'statefulsets.apps', find: withPropagation(findInStatefulSet) },
   { type: 'daemonsets.apps', find: withPropagation(findInDaemonSet) },
-  { type: 'jobs.batch', find: findInJob },
+  { type: 'jobs.batch', find: (job) => [...findInJob(job), ...findUnstartedJob(job)] },
+  { type: 'cronjobs.batch', find: findFailingCronJob },
   { type: 'horizontalpodautoscalers.autoscaling', find: findInAutoscaler },
   { type: 'persistentvolumeclaims', find: findInClaim },
   { type: 'persistentvolumes', find: findInVolume },

@@ -1,10 +1,10 @@
 /** The status of a workload at the hub, as `kubectl rollout status`, Helm and Argo CD read it. Pure. */
 import { ROLLED_OUT } from '../../../../schemas/federation/federation-report.js';
-import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
 import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.js';
 import type { Condition, Deployment, Job, KubeObject } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
+import { availabilityCondition, type AvailabilityReport } from './availability-condition.js';
 import { deploymentConditions } from './deployment-conditions.js';
 import { countOf } from './member-progress.js';
 import { combineCounts, type Counts, describeRollout, type Rollout, sumOf } from './replica-counts.js';
@@ -14,13 +14,11 @@ type Status = Record<string, unknown>;
 /** These kinds have no progress deadline, so no member reports that their rollout has failed. */
 const WITHOUT_DEADLINE: readonly string[] = ['statefulsets.apps', 'daemonsets.apps'];
 
-export interface WorkloadReport extends Rollout {
-  readonly problems: readonly PlacementProblem[];
+export interface WorkloadReport extends AvailabilityReport {
   /** The message of a member in which the rollout has failed. */
   readonly failure: string | undefined;
   /** The status in the only member of a workload that is placed whole. */
   readonly ownerStatus: Readonly<Status> | undefined;
-  readonly nowMs: number;
 }
 
 export function workloadStatusOf(type: string, object: KubeObject, report: WorkloadReport): Status {
@@ -45,6 +43,7 @@ export function workloadStatusOf(type: string, object: KubeObject, report: Workl
     ...(type === 'deployments.apps' ? deploymentConditions(object as Deployment, counts, report) : []),
     ...setCondition(earlier && [earlier], propagated, formatTime(nowMs)),
     ...(WITHOUT_DEADLINE.includes(type) ? [rolledOutCondition(object, report)] : []),
+    ...(report.isInSites ? [] : availabilityCondition(object, report)),
   ];
   return { ...countFields(type, counts, desired, report.ownerStatus), observedGeneration, conditions };
 }

@@ -1,0 +1,104 @@
+/** Finds the workloads that do not run in their members. The hub has only their statuses, and no pods or Events. Pure. */
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
+import {
+  isFailure,
+  pendingOf,
+  REPLICAS_AVAILABLE,
+  ROLLED_OUT,
+  shortfallReasons,
+} from '../../../schemas/federation/federation-report.js';
+import type { Placement } from '../../../schemas/federation/placement.js';
+import { parseStoredSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
+import { findStoredTimeZoneError } from '../../../schemas/kinds/batch/time-zone.js';
+import type { CronJob, Job, KubeObject } from '../../../schemas/meta/object.js';
+import { formatTime } from '../../../schemas/meta/time.js';
+import { conditionWith, type Finding, type Lookup, MINUTE, sentence, sinceOf, timeOr } from './finding.js';
+
+/** As long as a container may take to become ready. */
+const DOWN_GRACE_MS = 2 * MINUTE;
+/** As a Deployment's default progress deadline. */
+const SHORT_GRACE_MS = 10 * MINUTE;
+const ADVICE = 'Check its pods and its members. `troupe problems` in a member names the cause.';
+
+/** Members serve the objects of a federated namespace, with others that the hub may lack. */
+export const isForMembers = async ({ metadata }: KubeObject, lookup: Lookup): Promise<boolean> =>
+  isFederated((await lookup('namespaces', metadata.namespace!))?.metadata);
+
+const inMembers = ({ metadata }: KubeObject): Pick<Finding, 'advice' | 'command'> => ({
+  advice: ADVICE,
+  command: `kubectl get pods -n ${metadata.namespace}`,
+});
+
+/** For Deployments, StatefulSets, DaemonSets, ReplicaSets and ReplicationControllers. */
+export function findShortfall(workload: KubeObject): Finding[] {
+  const condition = conditionWith(workload, REPLICAS_AVAILABLE, 'False');
+  const propagated = conditionWith(workload, 'Propagated', 'False');
+  if (!condition || (propagated && isFailure(propagated))) return [];
+  const common = { ...inMembers(workload), sinceMs: sinceOf(workload, condition), cause: sentence(condition.message) };
+  if (condition.reason === shortfallReasons.all) return [{ ...common, reason: 'WorkloadDown', graceMs: DOWN_GRACE_MS }];
+  if (condition.reason === shortfallReasons.rejected)
+    return [{ ...common, reason: 'CreateFailed', graceMs: DOWN_GRACE_MS }];
+  return hasRolloutDeadline(workload) ? [] : [{ ...common, reason: 'NotReady', graceMs: SHORT_GRACE_MS }];
+}
+
+/** Such a workload may lack replicas for as long as it makes progress, and is reported as stuck otherwise. */
+function hasRolloutDeadline(workload: KubeObject): boolean {
+  if (conditionWith(workload, 'Progressing', 'True')?.reason === 'ReplicaSetUpdated') return true;
+  const isRollingOut = conditionWith(workload, ROLLED_OUT, 'False') !== undefined;
+  return isRollingOut && workload['spec'].updateStrategy?.type !== 'OnDelete';
+}
+
+/** Hides a finding outside federated namespaces, and if the Placement reports why the object does not run. */
+const unlessExplained =
+  (object: KubeObject): NonNullable<Finding['unless']> =>
+  async (lookup, list) => {
+    if (!(await isForMembers(object, lookup))) return true;
+    const placements = await list('placements.troupe.dev', object.metadata.namespace);
+    return placements
+      .flatMap((entry) => pendingOf(entry.object as Placement))
+      .some(
+        (one) =>
+          one.object === `${object.kind}/${object.metadata.name}` && isFailure(one) && one.reason !== 'NoClusters',
+      );
+  };
+
+export function findUnstartedJob(object: KubeObject): Finding[] {
+  const { spec, status = {} } = object as Job;
+  const hasHadPods = Boolean(status.active || status.succeeded || status.failed);
+  const hasEnded = status.completionTime ?? conditionWith(object, 'Failed', 'True');
+  if (hasHadPods || hasEnded || spec.suspend) return [];
+  return [
+    {
+      ...inMembers(object),
+      reason: 'CreateFailed',
+      alert: 'KubeJobNotCompleted',
+      sinceMs: timeOr(object, status.startTime),
+      graceMs: DOWN_GRACE_MS,
+      cause: 'No member reports a pod of the Job.',
+      unless: unlessExplained(object),
+    },
+  ];
+}
+
+/** The Jobs exist only in members. The first run after the last success has failed if it is due and no longer active. */
+export function findFailingCronJob(object: KubeObject): Finding[] {
+  const { spec, status: { lastSuccessfulTime, active = [] } = {} } = object as CronJob;
+  const schedule = parseStoredSchedule(spec.schedule);
+  if (spec.suspend || typeof schedule === 'string') return [];
+  if (spec.timeZone !== undefined && findStoredTimeZoneError(spec.timeZone) !== undefined) return [];
+  const dueMs = schedule.next(timeOr(object, lastSuccessfulTime), spec.timeZone);
+  if (dueMs === undefined || active.some(({ name }) => scheduledMsOf(name) <= dueMs)) return [];
+  return [
+    {
+      ...inMembers(object),
+      reason: 'JobFailed',
+      sinceMs: dueMs,
+      graceMs: DOWN_GRACE_MS,
+      cause: `No member reports a successful Job since the run that was due at ${formatTime(dueMs)}.`,
+      unless: unlessExplained(object),
+    },
+  ];
+}
+
+/** A scheduled Job's name ends in its time, in minutes. */
+const scheduledMsOf = (jobName = ''): number => Number(jobName.slice(jobName.lastIndexOf('-') + 1)) * MINUTE;
