@@ -72,3 +72,6 @@ export function isSelected(selection: LogSelection, { kind, namespace = '', labe
   if ((namespaces && !namespaces.includes(namespace)) || excludeNamespaces?.includes(namespace)) return false;
   return kind === 'event' || !podSelector || compileSelector(podSelector)(labels);
 }
+
+/** The reason of a hub's sink that is not ready because it selects containers that run in members. */
+export const FEDERATED_NAMESPACES = 'FederatedNamespaces';

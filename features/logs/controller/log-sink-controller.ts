@@ -9,6 +9,7 @@ import {
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import { LOG_SINK_TYPE, type LogSink } from '../../../schemas/log-sinks/log-sink.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -51,11 +52,16 @@ export class LogSinkController implements Controller {
     if (!monitor || !sink) return done;
     monitor.update(sink);
     await monitor.checkSilentNodes((node) => isOffline(node, client));
-    const snapshot = monitor.snapshot();
+    const snapshot = monitor.snapshot(await this.#listFederatedNamespaces());
     if (!deepEqual(snapshot.applyTo(sink), sink.status))
       await client.updateStatus<LogSink>(LOG_SINK_TYPE, name, monitor.uid, (latest) => snapshot.applyTo(latest));
     snapshot.markWritten();
     return again(STATUS_INTERVAL_MS);
+  }
+
+  async #listFederatedNamespaces(): Promise<string[]> {
+    const federated = (await this.sinks.caches.of('namespaces')).list().filter(isFederated);
+    return federated.map(({ name }) => name).sort();
   }
 
   async #monitorOf(name: string): Promise<SinkMonitor | undefined> {

@@ -1,6 +1,11 @@
 /** Derives a sink's status from the results of its batches. */
 import type { SinkFailure, SinkReport } from '../../../schemas/log-sinks/log-batch.js';
-import type { LogSink, LogSinkStatus, SinkCondition } from '../../../schemas/log-sinks/log-sink.js';
+import {
+  FEDERATED_NAMESPACES,
+  type LogSink,
+  type LogSinkStatus,
+  type SinkCondition,
+} from '../../../schemas/log-sinks/log-sink.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 
@@ -8,6 +13,7 @@ import { formatTime } from '../../../schemas/meta/time.js';
 const LAGGING_MS = 120_000;
 /** A node with a backlog reports at least once a minute. One that is silent for this long is offline or deleted. */
 const SILENT_MS = 300_000;
+const NAMES_SHOWN_MAX = 5;
 
 const counterNames = ['deliveredLines', 'simplifiedLines', 'rejectedLines', 'gaps', 'lostEvents'] as const;
 type Counters = Record<(typeof counterNames)[number], number>;
@@ -78,13 +84,14 @@ export class SinkHealth {
     for (const [node, sender] of this.#senders) this.#senders.set(node, { ...sender, failure: undefined });
   }
 
-  snapshot(nowMs: number, wallMs: number): HealthSnapshot {
+  /** `unshipped` are the selected namespaces whose containers run in members. */
+  snapshot(nowMs: number, wallMs: number, unshipped: readonly string[] = []): HealthSnapshot {
     const counted = { ...this.#counters };
     const senders = [...this.#senders].sort(([, a], [, b]) => (a.oldestMs ?? nowMs) - (b.oldestMs ?? nowMs));
     const lagMs = nowMs - (senders[0]?.[1].oldestMs ?? nowMs);
     const lagSeconds = Math.floor(lagMs / 1_000);
     const pendingBytes = senders.reduce((sum, [, sender]) => sum + sender.pendingBytes, 0);
-    const found = [this.#hasResult && readyCondition(senders), caughtUpCondition(lagMs, senders[0]?.[0])];
+    const found = [this.#hasResult && readyCondition(senders, unshipped), caughtUpCondition(lagMs, senders[0]?.[0])];
     const lastRejection = this.#lastRejection;
     return {
       applyTo({ metadata, status = {} }) {
@@ -116,12 +123,20 @@ export class SinkHealth {
 /** Nodes report the numbers, and the status must stay valid whatever they are. */
 const addCounts = (a: number, b: number): number => Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, a + b));
 
-function readyCondition(senders: readonly (readonly [string, Sender])[]): SinkCondition {
+function readyCondition(senders: readonly (readonly [string, Sender])[], unshipped: readonly string[]): SinkCondition {
   const failing = senders.filter(([, { failure }]) => failure);
   const [node, { failure } = { failure: undefined }] = failing.find(([name]) => name === '') ?? failing[0] ?? [];
+  if (!failure && unshipped.length > 0) return unshippedCondition(unshipped);
   if (!failure) return { type: 'Ready', status: 'True', reason: 'Connected', message: 'the engine accepts logs' };
   const message = node ? `sending the logs of node ${node}: ${failure.message}` : failure.message;
   return { type: 'Ready', status: 'False', reason: failure.reason, message };
+}
+
+function unshippedCondition(namespaces: readonly string[]): SinkCondition {
+  const rest = namespaces.length - NAMES_SHOWN_MAX;
+  const names = namespaces.slice(0, NAMES_SHOWN_MAX).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+  const message = `the containers of federated namespaces (${names}) run in members, so this sink ships none of their logs: create a LogSink in each member, and add the namespaces to this sink's spec.excludeNamespaces`;
+  return { type: 'Ready', status: 'False', reason: FEDERATED_NAMESPACES, message };
 }
 
 function caughtUpCondition(lagMs: number, node: string | undefined): SinkCondition {

@@ -59,14 +59,18 @@ export class SinkMonitor {
     return this.#health.checkSilentNodes(this.clock.monotonic(), isOffline);
   }
 
-  snapshot(): HealthSnapshot {
+  snapshot(federatedNamespaces: readonly string[] = []): HealthSnapshot {
     const nowMs = this.clock.monotonic();
     if (this.#isSending && nowMs - this.#startedMs > SILENT_MS)
       this.#health.record(
         { backlog: noBacklog, result: toFailure(new Error(`no result within ${SILENT_MS / 1_000} s`)) },
         nowMs,
       );
-    const snapshot = this.#health.snapshot(nowMs, this.clock.now());
+    const selection = { ...this.sink.spec, podSelector: undefined };
+    const unshipped = federatedNamespaces.filter((namespace) =>
+      isSelected(selection, { kind: 'container', id: namespace, namespace }),
+    );
+    const snapshot = this.#health.snapshot(nowMs, this.clock.now(), unshipped);
     const position = this.#events?.position;
     const events = {
       heldEvents: this.#events?.expiredCount ?? 0,

@@ -1,10 +1,11 @@
 /** The rule for each type. To detect a new problem, add its reason to schemas/problems/problem.ts and a rule here. */
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+import { FEDERATED_NAMESPACES } from '../../../schemas/log-sinks/log-sink.js';
 import { controllerOf, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
 import { findInMember, findInPlacement, withPropagation } from './federation-findings.js';
 import { findFaults, findOutage } from './fault-findings.js';
-import { type Finding, MINUTE } from './finding.js';
+import { conditionWith, type Finding, MINUTE } from './finding.js';
 import { findDirectoryFailure, findInManifestFile, isDirectoryFailure } from './manifest-findings.js';
 import { findInHelmChart } from './helm-findings.js';
 import { findInIngress, INGRESSES } from './ingress-findings.js';
@@ -27,8 +28,17 @@ export interface Rule {
 }
 
 const CHECK_DESTINATION = 'Check the URL and the credentials, and that the server is running.';
+
+function findFailingSink(sink: KubeObject): Finding[] {
+  const isForMembers = conditionWith(sink, 'Ready', 'False')?.reason === FEDERATED_NAMESPACES;
+  const advice = isForMembers
+    ? 'Give each member its own sink. This one still ships its other logs.'
+    : CHECK_DESTINATION;
+  return byCondition('Ready', 'False', 'LogSinkFailing', 'Logs are not delivered', advice)(sink);
+}
+
 const sinkRules = [
-  byCondition('Ready', 'False', 'LogSinkFailing', 'Logs are not delivered', CHECK_DESTINATION),
+  findFailingSink,
   byCondition(
     'CaughtUp',
     'False',

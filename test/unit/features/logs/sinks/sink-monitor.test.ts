@@ -72,3 +72,21 @@ test('the expired Events that a stopped host held count as lost', async (t) => {
   t.like(first.status(), { heldEvents: 1, lostEvents: 0 });
   t.like(startMonitor(first.status()).status(), { heldEvents: 0, lostEvents: 1 });
 });
+
+test('a sink is not Ready while it selects the containers of a federated namespace', async (t) => {
+  const readyWith = async (selection: object) => {
+    const clock = new ManualClock();
+    const sink = { metadata: { uid: 'a' }, spec: { sources: ['Containers'], ...selection } } as unknown as LogSink;
+    const sinks = { onReport: () => () => {}, engineOf: async () => ({ send: async () => nothingDelivered }) };
+    const monitor = new SinkMonitor(sink, sinks as never, clock, () => {});
+    await clock.advance(1);
+    await settle();
+    const { conditions } = monitor.snapshot(['shop']).applyTo(sink);
+    return conditions!.find(({ type }) => type === 'Ready')!;
+  };
+  for (const selection of [{}, { namespaces: ['shop'] }, { podSelector: { matchLabels: { app: 'web' } } }])
+    t.like(await readyWith(selection), { status: 'False', reason: 'FederatedNamespaces' });
+  t.regex((await readyWith({})).message, /\(shop\).*a LogSink in each member.*excludeNamespaces/);
+  for (const selection of [{ excludeNamespaces: ['shop'] }, { namespaces: ['other'] }, { sources: ['System'] }])
+    t.like(await readyWith(selection), { status: 'True' });
+});
