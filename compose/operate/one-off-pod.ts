@@ -1,16 +1,29 @@
 /** A pod that lives for one command. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { isFederated } from '../../schemas/federation/federated-namespace.js';
 import type { Event, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { WAITING_FOR_ATTACH } from '../../schemas/stacks/one-off.js';
 import type { Manifest } from '../convert/conversion.js';
 import { describeExit, podState } from '../deploy/pod-state.js';
-import type { StackApi } from '../deploy/stack-api.js';
+import { ignoring, type StackApi } from '../deploy/stack-api.js';
 import { WatchedObjects } from '../deploy/watched-objects.js';
 
 const TICK_MS = 250;
 /** A new namespace gets its service account in a moment. */
 const ACCOUNT_ATTEMPTS = 100;
+
+/**
+ * Throws in a federated namespace. The pod would run in one member, but its Events stay there, and it cannot own the
+ * hub's Secrets and policies.
+ */
+export async function refuseFederatedRun(api: StackApi, service: string): Promise<void> {
+  const namespace = await api.find('Namespace', api.namespace!).catch(ignoring(403));
+  if (!isFederated(namespace?.metadata)) return;
+  throw new Error(
+    `cannot run a one-off container in the federated namespace ${api.namespace}, whose pods run in members: use \`stack exec ${service} COMMAND\`, or deploy the command as a service`,
+  );
+}
 
 export class OneOffPod implements Disposable {
   readonly #watched: WatchedObjects;

@@ -7,7 +7,7 @@ import type { Plan } from '../../../compose/deploy/plan.js';
 import type { StackApi } from '../../../compose/deploy/stack-api.js';
 import { splitShellWords } from '../../../compose/load/text/shell-words.js';
 import { oneOffObjects } from '../../../compose/operate/one-off-objects.js';
-import { OneOffPod } from '../../../compose/operate/one-off-pod.js';
+import { OneOffPod, refuseFederatedRun } from '../../../compose/operate/one-off-pod.js';
 import { narrowPlan, withDependencies } from '../../../compose/operate/select-services.js';
 import { connectTerminal, rawOutputs } from '../k/exec.js';
 import { deployProject } from './deploy.js';
@@ -40,6 +40,7 @@ export const run = (service: string, words: readonly string[], flags: RunFlags):
     const loaded = await loadStack(undefined, { ...flags, services: [service] });
     const { project } = loaded;
     checkServices(project.name, [service], Object.keys(project.services));
+    await withApi(project.name, flags, (api) => refuseFederatedRun(api, service));
     const needed = flags.deps ? withDependencies(project, [service]) : [service];
     const command = words[0] === '--' ? words.slice(1) : words;
     const oneOff = {
