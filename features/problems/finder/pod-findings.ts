@@ -107,6 +107,8 @@ function findUnscheduled(pod: Pod): Finding[] {
 function adviceForUnscheduled(message: string): string {
   if (/persistentvolumeclaim/i.test(message)) return 'Create or repair the PersistentVolumeClaim that the pod mounts.';
   if (/Insufficient|Too many pods/.test(message)) return "Lower the pod's resource requests, or add a node.";
+  if (message.includes("PersistentVolume's node affinity"))
+    return "The pod must run on its volume's node. If that machine was removed, restore the claim with `troupe volume restore`.";
   return "Compare the pod's selectors, affinity and tolerations with the nodes.";
 }
 

@@ -16,7 +16,7 @@ import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
 import { findInStatefulSet, findReplicaFailure } from './workload-findings.js';
 import { findInNetworkPolicy, findUnservedService } from './network-findings.js';
-import { findInFormerMachine, isFormerMachine } from './machine-findings.js';
+import { findInFormerMachine, findInWorkerRollout, isFormerMachine, isWorkerRollout } from './machine-findings.js';
 import { findInBackupPolicy, findInTransfer, findInVolumeBackup } from './backup-findings.js';
 
 export interface Rule {
@@ -78,6 +78,7 @@ export const rules: readonly Rule[] = [
   { type: 'clusterissuers.cert-manager.io', find: findInIssuer },
   { type: 'secrets', find: findInSecret, concerns: ({ fields }) => fields?.['type'] === 'kubernetes.io/tls' },
   { type: 'secrets', find: findInFormerMachine, concerns: isFormerMachine },
+  { type: 'secrets', find: findInWorkerRollout, concerns: isWorkerRollout },
   { type: 'namespaces', find: findInNamespace },
   {
     type: 'apiservices.apiregistration.k8s.io',

@@ -7,6 +7,7 @@ import type {
   StorageClass,
 } from '../../../schemas/meta/object.js';
 import { type Finding, MINUTE, SECOND, sentence, timeOr } from './finding.js';
+import { isForMembers } from './member-workload-findings.js';
 
 const FAILED_GRACE_MS = 10 * SECOND;
 const PROVISIONING_GRACE_MS = 5 * MINUTE;
@@ -26,8 +27,10 @@ export function findInClaim(object: KubeObject): Finding[] {
     cause: 'The claim has no volume, so pods that mount it cannot start.',
     advice: 'Check that its StorageClass exists and has a running provisioner, or create a matching volume.',
     command: 'kubectl get storageclasses',
-    // Such a claim is meant to wait until a pod that mounts it is scheduled.
     async unless(lookup) {
+      // The hub knows neither a member's classes nor its pods. A workload that waits for the claim is reported itself.
+      if (await isForMembers(object, lookup)) return true;
+      // Such a claim is meant to wait until a pod that mounts it is scheduled.
       const storageClass = await lookup('storageclasses.storage.k8s.io', spec.storageClassName ?? '');
       const isLazy = (storageClass as StorageClass | undefined)?.volumeBindingMode === 'WaitForFirstConsumer';
       return isLazy && !spec.volumeName && !metadata.annotations?.['volume.kubernetes.io/selected-node'];

@@ -79,3 +79,9 @@ test('a federated Job that gets no pod is a problem', async (t) => {
   t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {}, status: { active: 1 } }), []);
   t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {} }, 'sites'), []);
 });
+
+test('a pending claim is no problem of the hub', async (t) => {
+  const claim = { metadata, spec: {}, status: { phase: 'Pending' } };
+  t.deepEqual(await problemsOf('persistentvolumeclaims', claim), []);
+  t.deepEqual(await problemsOf('persistentvolumeclaims', claim, 'sites'), ['ClaimPending 5']);
+});
