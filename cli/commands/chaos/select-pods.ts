@@ -2,6 +2,7 @@
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { matches, pick } from '../../../runtime/admin/selector.js';
 import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
+import { NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { findOwnedPods, ownerExists } from './owned-pods.js';
 import { findOwner, type PodSelection, podSelectionText } from './pod-selection.js';
@@ -28,6 +29,12 @@ export async function selectPods(
   const { items } = await client.get<{ items: Pod[] }>(`/api/v1/namespaces/${namespace}/pods`, query);
   const isMatch = ({ metadata }: Pod) => matches(pattern, metadata.name);
   let running = items.filter((pod) => !pod.metadata.deletionTimestamp && (owned?.includes(pod) ?? true));
+  // A member's pods are owned by that member's objects, not by the hub's.
+  const member = items[0]?.metadata.annotations?.[NAME_LABEL];
+  if (running.length === 0 && owned && member !== undefined)
+    throw new Error(
+      `the pods of the federated namespace ${namespace} belong to workloads in members: run the command with the kubeconfig of a member, such as ${member}`,
+    );
   const wanted = owner ? `${owner.type}/${owner.name}` : (labelSelector ?? selection.select);
   if (node !== undefined) {
     const used = [...new Set(running.filter(isMatch).map(({ spec }) => spec.nodeName ?? ''))];

@@ -1,5 +1,7 @@
 /** `troupe top`. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { parseLongDurationMs } from '../../../schemas/logs/long-duration.js';
 import { type SelectorInput, selectorText } from '../../../schemas/meta/label-selector.js';
 import type { UsageHistoryList } from '../../../schemas/monitoring/usage-history.js';
@@ -24,6 +26,9 @@ const WORKLOADS: readonly (readonly [RegExp, string, string])[] = [
   [/^jobs?(\.batch)?$/, 'batch', 'jobs'],
 ];
 
+const IN_MEMBERS =
+  "The pods of a federated namespace run in members, which record their usage. Run the command with a member's kubeconfig.";
+
 /** Throws a one-line Error on failure. */
 export async function showTop(target: readonly string[], options: TopOptions): Promise<void> {
   const sinceSeconds = secondsOf(options.since);
@@ -45,10 +50,19 @@ export async function showTop(target: readonly string[], options: TopOptions): P
       .catch(explainOldServer('top'));
     if (options.output) stdout.json(list);
     else stdout.lines(topLines(list, options, isNodes));
-    for (const note of notesOf(list, options)) stderr.line(note);
+    const namespace = isNodes || options.allNamespaces ? undefined : (options.namespace ?? client.namespace);
+    const isInMembers = list.items.length === 0 && namespace !== undefined && (await runsInMembers(client, namespace));
+    for (const note of isInMembers ? [IN_MEMBERS] : notesOf(list, options)) stderr.line(note);
   } finally {
     client.close();
   }
+}
+
+/** A namespace that the user may not read counts as an ordinary one. */
+async function runsInMembers(client: ClusterClient, name: string): Promise<boolean> {
+  const path = `/api/v1/namespaces/${encodeURIComponent(name)}`;
+  const namespace = await client.get<KubeObject>(path).catch(() => undefined);
+  return isFederated(namespace?.metadata);
 }
 
 function secondsOf(text: string): number {

@@ -1,5 +1,6 @@
 /** The grammar of faults, and which pods it selects. */
 import test from 'ava';
+import { NAME_LABEL } from '../../../../../schemas/federation/cluster-profile.js';
 import { actionText, type PodKill } from '../../../../../cli/commands/chaos/actions.js';
 import { faultTable, faultVerbs } from '../../../../../cli/commands/chaos/fault-table.js';
 import { parseAction } from '../../../../../cli/commands/chaos/parse-action.js';
@@ -65,6 +66,9 @@ const objects: Readonly<Record<string, unknown>> = {
   'shop/pods': {
     items: [anObject('canary-1-a', 'canary-1'), anObject('web-1-a', 'web-1'), anObject('web-1-b', 'web-1')],
   },
+  'hub/deployments/web': anObject('web'),
+  'hub/replicasets': { items: [] },
+  'hub/pods': { items: [{ metadata: { name: 'web-1-a', annotations: { [NAME_LABEL]: 'eu' } } }] },
   'deployment/pods': { items: [anObject('app'), anObject('web')] },
 };
 
@@ -80,6 +84,10 @@ test('a workload selects its own pods, and not those of another with the same la
   t.deepEqual(await select('deployment/web'), ['web-1-a', 'web-1-b']);
   t.deepEqual(await select('deployment/web --one'), ['web-1-a']);
   await t.throwsAsync(select('deployment/app'), { message: /not found/ });
+});
+
+test('a workload whose pods run in members is refused with that cause', async (t) => {
+  await t.throwsAsync(select('deployment/web -n hub'), { message: /federated namespace hub.*member, such as eu$/ });
 });
 
 test('`pod A/B` is a namespace and a pod, and is refused if it is also a workload', async (t) => {
