@@ -1,5 +1,6 @@
 /** Keeps a StatefulSet's retention policy from deleting claims when no user has deleted or scaled it. Pure. */
 import type { StatefulSet } from '../meta/object.js';
+import type { Placement } from './placement.js';
 import type { Manifest } from './work.js';
 
 const specOf = (set: Manifest) => set['spec'] as StatefulSet['spec'] | undefined;
@@ -9,6 +10,11 @@ export const hasClaimTemplates = (object: Manifest): boolean =>
 
 export const deletesClaims = (object: Manifest, when: 'whenDeleted' | 'whenScaled'): boolean =>
   hasClaimTemplates(object) && specOf(object)!.persistentVolumeClaimRetentionPolicy?.[when] === 'Delete';
+
+/** Whether members may delete claims with this object. Any override that mentions the policy counts. */
+export const mayDeleteMemberClaims = (object: Manifest, placements: readonly Placement[]): boolean =>
+  deletesClaims(object, 'whenDeleted') ||
+  (hasClaimTemplates(object) && placements.some(({ spec }) => JSON.stringify(spec.overrides)?.includes('whenDeleted')));
 
 /** The StatefulSet with `whenScaled: Retain`, and optionally with another number of replicas. */
 export function withRetainedClaims<T extends Manifest>(set: T, replicas = specOf(set)!.replicas): T {

@@ -2,7 +2,11 @@
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
+import { ObjectLookup } from '../../../runtime/writes/object-lookup.js';
 import { NotFoundError } from '../../../schemas/errors.js';
+import { hasClaimTemplates, mayDeleteMemberClaims } from '../../../schemas/federation/claim-retention.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
+import { type Placement, PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
 import { HELM_KEEPS_DATA, keptWarning } from '../../../schemas/helm/kept-objects.js';
 import { keyOf, type KubeObject } from '../../../schemas/meta/object.js';
 
@@ -27,12 +31,24 @@ export const helmDataProtection = (caches: ResourceCaches, kinds: KindCatalog): 
     const { name, annotations } = oldObject.metadata;
     // A hook is not part of the release. Helm recreates it for each run, and waits until it is gone.
     if (annotations?.['helm.sh/hook']) return;
-    if (!TYPES.includes(type) && !(await ownsClaim(caches, kinds, oldObject))) return;
+    const hasData =
+      TYPES.includes(type) ||
+      (await ownsClaim(caches, kinds, oldObject)) ||
+      (await ownsMemberClaim(new ObjectLookup(caches), kinds, oldObject));
+    if (!hasData) return;
     warnings.push(keptWarning(kind, key));
     // Any other error would fail the upgrade after it has been applied.
     throw new NotFoundError({ group, resource: plural, name });
   },
 });
+
+/** The claims of a federated StatefulSet exist only in its members. */
+async function ownsMemberClaim(lookup: ObjectLookup, kinds: KindCatalog, object: KubeObject): Promise<boolean> {
+  const { namespace = '' } = object.metadata;
+  if (!hasClaimTemplates(object) || !isFederated(await lookup.find('namespaces', namespace))) return false;
+  const placements = kinds.byType(PLACEMENT_TYPE) ? await lookup.allFresh<Placement>(PLACEMENT_TYPE, namespace) : [];
+  return mayDeleteMemberClaims(object, placements);
+}
 
 /** Follows each claim's owners upwards, as from a StatefulSet to the operator's object that created it. */
 async function ownsClaim(caches: ResourceCaches, kinds: KindCatalog, { metadata }: KubeObject): Promise<boolean> {
