@@ -14,10 +14,15 @@ export const WORK_ANNOTATION = 'troupe.dev/work';
 export const ADOPTED_ANNOTATION = 'troupe.dev/adopted';
 /** On a member's Job, the UID of the hub's Job. */
 export const HUB_JOB_ANNOTATION = 'troupe.dev/hub-job';
+/** On a pod that was created through the hub, and on a `Sweep` tombstone: the UID of the hub's namespace. */
+export const HUB_NAMESPACE_ANNOTATION = 'troupe.dev/hub-namespace';
+/** Marks a claim that a StatefulSet from the hub has left in a member. The value is `true`. */
+export const LEFT_CLAIM_ANNOTATION = 'troupe.dev/left-by-hub';
 /**
  * On the manifest of a tombstone. With `Orphan`, the value `Release` removes the agent's marks from the object. With
  * `Delete`, the value `Prune` leaves an adopted object. With either, the value `Stop` deletes a StatefulSet, or scales
- * it to zero if its claims would be deleted with it. Earlier agents ignore the annotation.
+ * it to zero if its claims would be deleted with it. With `Orphan`, the value `Sweep` deletes a Namespace's pods and
+ * claims that have the two annotations above. Earlier agents ignore the annotation.
  */
 export const REMOVAL_ANNOTATION = 'troupe.dev/removal';
 

@@ -1,6 +1,8 @@
 /** Serves the pods of a federated namespace from its members. The user needs permission at the hub and in the member. */
 import type { Duplex } from 'node:stream';
 import { NotFoundError, StatusError } from '../../../schemas/errors.js';
+import { HUB_NAMESPACE_ANNOTATION } from '../../../schemas/federation/work.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { verbName } from '../../../gateway/access/verb-name.js';
 import type { ApiResponse } from '../../../gateway/api-request.js';
 import { encodeResponse } from '../../../gateway/encode.js';
@@ -10,7 +12,7 @@ import { selectedName } from '../../../gateway/selection.js';
 import type { Action } from '../../../gateway/verbs/verb-of.js';
 import type { HubDependencies } from './federation-routes.js';
 import type { MemberProxy } from './member-proxy.js';
-import { isPodCreation, memberForNewPod } from './new-pod.js';
+import { isPodCreation, markedRequest, memberForNewPod } from './new-pod.js';
 import { type MemberAnswer, queryMembers } from './query-members.js';
 
 const SHAPES = { table: 'Table', partial: 'PartialObjectMetadata', partialList: 'PartialObjectMetadataList' };
@@ -29,6 +31,9 @@ function mergeTables(answers: readonly MemberAnswer[]): object {
   return { columnDefinitions: [...columns, CLUSTER_COLUMN], rows };
 }
 
+const isMarked = ({ body }: MemberAnswer): boolean =>
+  (body as Partial<KubeObject>).metadata?.annotations?.[HUB_NAMESPACE_ANNOTATION] !== undefined;
+
 export class FederatedPods {
   constructor(
     private readonly deps: HubDependencies,
@@ -45,8 +50,12 @@ export class FederatedPods {
       throw new StatusError(405, 'MethodNotAllowed', 'the pods of a federated namespace must be deleted by name');
     const name = path.name ?? (verb === 'watch' ? selectedName(query.get('fieldSelector')) : undefined);
     const found = name === undefined ? undefined : await this.#find(call, name, 'partial');
-    if (found) return this.proxy.pass(found.member, request, user);
-    if (isPodCreation(call)) return this.proxy.pass(await memberForNewPod(call, this.deps), request, user);
+    // Applying a marked pod again would otherwise remove the mark.
+    if (found && !(isPodCreation(call) && isMarked(found))) return this.proxy.pass(found.member, request, user);
+    if (isPodCreation(call)) {
+      const member = found?.member ?? (await memberForNewPod(call, this.deps));
+      return this.proxy.pass(member, await markedRequest(call, this.deps), user);
+    }
     // An informer, such as the one with which Helm waits for a hook, then lists again. An empty watch would stall it.
     if (verb === 'watch' && name === undefined)
       throw new StatusError(

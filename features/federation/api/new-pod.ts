@@ -5,11 +5,14 @@
 import { readApplied } from '../../../schemas/encoding/read-applied.js';
 import { AlreadyExistsError, ServiceUnavailableError } from '../../../schemas/errors.js';
 import { isFenced, NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
+import { HUB_NAMESPACE_ANNOTATION } from '../../../schemas/federation/work.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { ApiRequest } from '../../../gateway/api-request.js';
 import { Query } from '../../../gateway/query.js';
 import { decodeBody, mediaTypeOf } from '../../../gateway/request-body.js';
 import type { ResourceCall } from '../../../gateway/resource-call.js';
 import { checkCreatePermission } from '../../../gateway/verbs/create-permission.js';
+import { writeOptionsOf } from '../../../gateway/verbs/write-options.js';
 import type { HubDependencies } from './federation-routes.js';
 import { findMember } from './find-member.js';
 import { queryMembers } from './query-members.js';
@@ -27,6 +30,26 @@ async function readMetadata(call: ResourceCall): Promise<Partial<KubeObject['met
   const denial = await checkCreatePermission(call);
   if (denial) throw denial;
   return readApplied(call.request.body ?? new Uint8Array(0), 'Ignore').object.metadata ?? {};
+}
+
+/** Validates the fields as the request asks, because the member does not get the original body. */
+function readPod(call: ResourceCall): Partial<KubeObject> {
+  const { fieldValidation } = writeOptionsOf(call.query, 'CreateOptions');
+  if (call.request.method === 'POST') return decodeBody(call, call.definition, fieldValidation);
+  const { object, warnings } = readApplied(call.request.body ?? new Uint8Array(0), fieldValidation);
+  for (const warning of warnings) call.warnings.push(warning);
+  return object;
+}
+
+/** The request with a mark on its pod, by which the member deletes the pod with the hub's namespace. */
+export async function markedRequest(call: ResourceCall, { caches }: HubDependencies): Promise<ApiRequest> {
+  const { request, path } = call;
+  const isPost = request.method === 'POST';
+  const pod = readPod(call);
+  const uid = (await caches.of('namespaces')).get(path.namespace!)?.uid;
+  const metadata = { ...pod.metadata, annotations: { ...pod.metadata?.annotations, [HUB_NAMESPACE_ANNOTATION]: uid } };
+  const headers = isPost ? { ...request.headers, 'content-type': 'application/json' } : request.headers;
+  return { ...request, headers, body: Buffer.from(JSON.stringify({ ...pod, metadata })) };
 }
 
 /** The one that the pod's annotation names, or else that with the most pods, where a test finds the application. */

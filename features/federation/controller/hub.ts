@@ -23,7 +23,7 @@ import { addressOf, idOf } from './objects/object-id.js';
 import { Renderer } from './objects/renderer.js';
 import { type Source, Sources } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
-import { deleteWork, removalWrite } from './objects/work-writes.js';
+import { deleteWork, retirementWrite } from './objects/work-writes.js';
 import { quote } from './problems.js';
 import { type Scope, scopeOf } from './scope.js';
 import { hasCreatedPods } from './status/member-progress.js';
@@ -160,7 +160,7 @@ export class Hub {
     this.#workloads.forget(id);
     this.#dependencies.forget(id);
     this.#reporter.forget(id);
-    await inBatches(works, async (work) => removalWrite(work, removalCauseOf(source, work))?.(client));
+    await inBatches(works, async (work) => retirementWrite(work, removalCauseOf(source, work))?.(client));
     return done;
   }
 

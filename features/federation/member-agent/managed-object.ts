@@ -16,6 +16,7 @@ import { valueAtPath, withValueAtPath } from '../../../schemas/kinds/custom-scal
 import type { WorkItem } from '../../../schemas/messages/member-link.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { type InheritedTimeout, inheritedTimeoutOf, withoutInheritedTimeout } from './inherited-timeout.js';
+import { markLeftClaims, unmarkLeftClaims } from './left-claims.js';
 import type { MemberApi } from './member-api.js';
 
 /** A write without a response may still take effect until the API server's request timeout. */
@@ -105,6 +106,7 @@ export class ManagedObject {
     try {
       const isStopping = removalOf(manifest) === 'Stop' && deletesClaims(found, 'whenDeleted');
       if (isStopping && !found.metadata.deletionTimestamp) return await this.#stop(manifest, found, waitMs);
+      await markLeftClaims(this.deps.api, found);
       if (!found.metadata.deletionTimestamp) await this.deps.api.delete(found, found.metadata.uid);
       return { object: found, againMs: REPAIR_MAX_MS };
     } catch (error) {
@@ -118,6 +120,7 @@ export class ManagedObject {
     const kept = this.#marked(manifest, found, { ...spec, memberOwnsReplicas: true });
     const { labels, annotations } = manifest.metadata;
     try {
+      await unmarkLeftClaims(this.deps.api, found);
       await this.deps.api.apply({ ...kept, metadata: { ...kept.metadata, labels, annotations } });
       this.#applied = undefined;
       return {};

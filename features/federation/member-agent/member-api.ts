@@ -1,4 +1,5 @@
 /** The port to the member's Kubernetes API, which is all that the agent knows of its cluster. */
+import { StatusError } from '../../../schemas/errors.js';
 import type { Manifest } from '../../../schemas/federation/work.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 
@@ -21,6 +22,12 @@ export interface Selection extends ObjectKind {
 
 /** `object` is undefined if it was deleted or is no longer selected. */
 export type ObjectListener = (key: ObjectKey, object: KubeObject | undefined) => void;
+
+/** The agent's role may exclude a kind, and the member may not serve it. */
+export function unlessOffLimits(error: unknown): undefined {
+  if (error instanceof StatusError && error.code < 500 && ![401, 429].includes(error.code)) return undefined;
+  throw error;
+}
 
 /** A rejection by the API server is a StatusError. Any other error leaves the outcome unknown. */
 export interface MemberApi {

@@ -7,11 +7,10 @@ import type { CustomResourceDefinition } from '../../../schemas/custom/definitio
 import type { UnmanagedObject } from '../../../schemas/federation/unmanaged-object.js';
 import { isPropagatedType } from '../../../schemas/federation/propagated-types.js';
 import { ADOPTED_ANNOTATION, MANAGED_LABEL, removalOf } from '../../../schemas/federation/work.js';
-import { StatusError } from '../../../schemas/errors.js';
 import { memberLimits } from '../../../schemas/messages/member-link.js';
 import { controllerOf, keyOf, type KubeObject } from '../../../schemas/meta/object.js';
 import { ownerOf } from './managed-object.js';
-import type { MemberApi, ObjectKind, ObjectRef, Selection } from './member-api.js';
+import { type MemberApi, type ObjectKind, type ObjectRef, type Selection, unlessOffLimits } from './member-api.js';
 
 /** Workloads come first. Discovery is not used, because listing some of its types makes a Troupe member install them. */
 const BUILT_IN_KINDS: readonly ObjectKind[] = Object.entries({
@@ -45,12 +44,6 @@ function formerWorkOf(object: KubeObject): string | undefined {
   const isShared = !namespace || (object.kind === 'ServiceAccount' && name === 'default');
   const isLeft = isShared || annotations?.[ADOPTED_ANNOTATION] || removalOf(object) === 'Stop';
   return isLeft || deletionTimestamp || controllerOf(object) || !labels?.[MANAGED_LABEL] ? undefined : ownerOf(object);
-}
-
-/** The agent's role may exclude a kind, and the member may not serve it. */
-function unlessOffLimits(error: unknown): undefined {
-  if (error instanceof StatusError && error.code < 500 && ![401, 429].includes(error.code)) return undefined;
-  throw error;
 }
 
 export class UnmanagedObjects {

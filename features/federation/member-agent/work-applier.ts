@@ -23,6 +23,7 @@ import { ManagedObject, type ObjectOutcome } from './managed-object.js';
 import type { MemberApi } from './member-api.js';
 import { ObjectWatches } from './object-watches.js';
 import type { StatusReporter } from './status-reporter.js';
+import { awaitsSweep, isSweep, sweepNamespace } from './sweep-namespace.js';
 import { messageOf, statusOf, summarize } from './work-status.js';
 import type { SavedWork, WorkStore } from './work-store.js';
 
@@ -186,6 +187,8 @@ export class WorkApplier {
     state: WorkState,
   ): Promise<ObjectOutcome> {
     const tombstone = spec.tombstone && removalOf(manifest) === 'Stop' ? 'Delete' : spec.tombstone;
+    if (tombstone === 'Orphan' && isSweep(manifest) && !isAgentsOwn(manifest))
+      return sweepNamespace(manifest, this.deps);
     if (tombstone === 'Orphan' && removalOf(manifest) !== 'Release') return {};
     if (isAgentsOwn(manifest))
       return { error: new StatusError(403, 'Forbidden', "the agent's own namespace is off limits") };
@@ -202,6 +205,8 @@ export class WorkApplier {
       return spec.tombstone ? managed.release({ ...manifest, subjects: found?.['subjects'] }, found, spec) : { error };
     if (tombstone === 'Orphan') return managed.release(manifest, found, spec);
     if (tombstone === 'Delete') return managed.delete(manifest, found);
+    if (awaitsSweep(manifest, this.deps))
+      return { error: new StatusError(409, 'Conflict', 'an earlier namespace of this name is still being deleted') };
     if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && (hasFinished || state.saved?.ran) && (!found || found.metadata.deletionTimestamp)) return {};

@@ -6,6 +6,7 @@ import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/feder
 import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
 import {
+  HUB_NAMESPACE_ANNOTATION,
   REMOVAL_ANNOTATION,
   REPLICAS_PATH,
   type Work,
@@ -133,6 +134,20 @@ export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | u
   // What moves elsewhere must not keep running here.
   const isMoving = cause === 'deselected' && (work.isWorkload || type === AUTOSCALER_TYPE);
   return isRequested || isMoving ? patchWork(work, { '/spec/tombstone': 'Delete' }) : annotatedTombstone(work, 'Prune');
+}
+
+/**
+ * Like `removalWrite`, for an object that is no longer sent. Only this sweeps a deleted namespace: once it has a
+ * successor, the member may already run that one's StatefulSets.
+ */
+export function retirementWrite(work: WorkItem, cause: RemovalCause): WorkWrite | undefined {
+  if (cause !== 'deleted' || work.isTombstone || addressOf(work.id).type !== 'namespaces')
+    return removalWrite(work, cause);
+  const annotations = { [REMOVAL_ANNOTATION]: 'Sweep', [HUB_NAMESPACE_ANNOTATION]: work.sourceUid };
+  return patchWork(work, {
+    '/spec/tombstone': 'Orphan',
+    '/spec/workload/manifests/0/metadata/annotations': annotations,
+  });
 }
 
 type Removal = 'Stop' | 'Prune' | 'Release';
