@@ -8,6 +8,10 @@ import type { Action } from './verbs/verb-of.js';
 /** The members that have a federated namespace. */
 export interface NamespaceMembers {
   readonly names: readonly string[];
+  /** The federation's other members, which may have had the namespace earlier. */
+  readonly others: readonly string[];
+  /** When the hub's namespace was created. */
+  readonly createdMs: number;
   /** Makes a request as the user. The caller must destroy the body, which is untrusted, or abort the signal. */
   request(
     member: string,

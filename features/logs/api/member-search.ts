@@ -16,11 +16,16 @@ const TEXT_LENGTH_MAX = 300;
 
 export function memberSearch<S extends Search>(call: QueryCall, members: NamespaceMembers, search: S): S {
   const { namespace, grants } = search.query.scope;
+  // A RoleBinding gives no access to an earlier namespace of this name, and the member's has outlived it.
+  const earliest = grants ? logTimeOf(members.createdMs) : '';
   // The member knows nothing of the user's permissions at the hub.
   const isPermitted = (item: FoundLine | FoundGap) =>
-    item.namespace === namespace && (grants?.some(({ pods }) => pods?.includes(item.pod) ?? true) ?? true);
+    item.namespace === namespace &&
+    (item.kind === 'Gap' ? item.until : item.time) >= earliest &&
+    (grants?.some(({ pods }) => pods?.includes(item.pod) ?? true) ?? true);
   return {
     ...search,
+    query: startingAt(earliest, search.query),
     querier: new SearchQuerier(call, members, search.write),
     stamp: (cluster, items) =>
       items
@@ -28,6 +33,12 @@ export function memberSearch<S extends Search>(call: QueryCall, members: Namespa
         .filter(isPermitted)
         .map((item) => ({ ...item, cluster })),
   };
+}
+
+/** Members reject a search that ends before it starts, so such a query stays as it is. */
+function startingAt(earliest: string, query: LogQuery): LogQuery {
+  const { since = '', until } = query;
+  return since >= earliest || (until !== undefined && until <= earliest) ? query : { ...query, since: earliest };
 }
 
 class SearchQuerier extends MemberQuerier {
