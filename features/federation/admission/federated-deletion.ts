@@ -9,7 +9,7 @@ import {
   isReleased,
   RELEASE_ANNOTATION,
 } from '../../../schemas/federation/federated-namespace.js';
-import { deletesClaims } from '../../../schemas/federation/claim-retention.js';
+import { deletesClaims, hasClaimTemplates } from '../../../schemas/federation/claim-retention.js';
 import { memberOfNamespace } from '../../../schemas/federation/cluster-profile.js';
 import { COPIED_WORKLOAD_TYPES } from '../../../schemas/federation/site-copies.js';
 import { type Manifest, type Work, WORK_TYPE, type WorkSpec } from '../../../schemas/federation/work.js';
@@ -48,15 +48,41 @@ async function findReleased(
 const holdsData = (object: Manifest): boolean =>
   object.kind === 'PersistentVolumeClaim' || deletesClaims(object, 'whenDeleted');
 
-function membersWithData(works: readonly Work[]): string[] {
-  const holding = works.filter(({ spec }) => spec.workload.manifests.some(holdsData));
+function membersWith(works: readonly Work[], matches: (object: Manifest) => boolean): string[] {
+  const holding = works.filter(({ spec }) => spec.workload.manifests.some(matches));
   return [...new Set(holding.flatMap(({ metadata }) => memberOfNamespace(metadata.namespace) ?? []))];
 }
 
-function warnOfData({ warnings, definition, key }: AdmissionRequest, places: string, names: readonly string[]): void {
+function listOf(names: readonly string[]): string {
   const rest = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
-  const list = names.toSorted().slice(0, NAMES_MAX).join(', ') + rest;
+  return names.toSorted().slice(0, NAMES_MAX).join(', ') + rest;
+}
+
+function warnOfData({ warnings, definition, key }: AdmissionRequest, places: string, names: readonly string[]): void {
+  const list = listOf(names);
   if (list) warnings.push(`deleting ${definition.kind} ${key} also deletes its claims in these ${places}: ${list}`);
+}
+
+/** The hub does not know which claims deleted StatefulSets have left, so it names the other members too. */
+function warnOfNamespace(request: AdmissionRequest, works: readonly Work[]): void {
+  const holders = membersWith(works, (object) => holdsData(object) || hasClaimTemplates(object));
+  warnOfData(request, 'members', holders);
+  const others = listOf(
+    membersWith(works, ({ kind }) => kind === 'Namespace').filter((name) => !holders.includes(name)),
+  );
+  if (others)
+    request.warnings.push(
+      `deleting Namespace ${request.key} also deletes any claims that deleted StatefulSets left in these members: ${others}`,
+    );
+}
+
+function warnOfObject(request: AdmissionRequest, works: readonly Work[]): void {
+  warnOfData(request, 'members', membersWith(works, holdsData));
+  const keepers = listOf(membersWith(works, (object) => hasClaimTemplates(object) && !holdsData(object)));
+  if (keepers)
+    request.warnings.push(
+      `the claims of StatefulSet ${request.key} stay in these members, and the hub does not list them: ${keepers}; to delete them, apply it with persistentVolumeClaimRetentionPolicy.whenDeleted=Delete, wait for its pods, and delete it`,
+    );
 }
 
 export const federatedDeletion = (lookup: ObjectLookup, kinds: KindCatalog): AdmissionPlugin => ({
@@ -69,7 +95,8 @@ export const federatedDeletion = (lookup: ObjectLookup, kinds: KindCatalog): Adm
     const [{ type, group, plural }, { metadata }] = [definition, object];
     const isOrphaning = options.propagationPolicy === 'Orphan';
     const hasData = holdsData(object) || (type === 'namespaces' && isFederated(metadata));
-    if (!isOrphaning && !hasData && !isReleased(metadata) && type !== CRD_TYPE) return;
+    const concernsData = hasData || hasClaimTemplates(object) || type === CRD_TYPE;
+    if (!isOrphaning && !concernsData && !isReleased(metadata)) return;
     const home = metadata.namespace ? await lookup.find('namespaces', metadata.namespace) : undefined;
     if (isForSites(home) && hasData && !isOrphaning) {
       const sites = (await copiesOf(lookup, type, object)).flatMap((copy) => copy.metadata.labels?.[SITE_LABEL] ?? []);
@@ -84,7 +111,8 @@ export const federatedDeletion = (lookup: ObjectLookup, kinds: KindCatalog): Adm
         `the release of ${released.kind} ${released.metadata.name} has not been recorded for all members yet; try again`,
       );
     if (isReleased(metadata)) return;
-    if (!isOrphaning) warnOfData(request, 'members', membersWithData(works));
+    if (!isOrphaning && type === 'namespaces') warnOfNamespace(request, works);
+    else if (!isOrphaning) warnOfObject(request, works);
     else if (hasData || works.length > 0 || COPIED_WORKLOAD_TYPES.includes(type))
       throw forbid(
         `--cascade=orphan does not reach the members; first annotate each object that they should keep with ${RELEASE_ANNOTATION}=true`,
