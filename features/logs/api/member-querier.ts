@@ -11,6 +11,8 @@ import { timeoutMsOf } from './search-options.js';
 
 /** A member gives up on its nodes first, so that the lines of the others arrive in time. */
 const TIMEOUT_SHARE = 0.8;
+/** Keeps a warning on one line. */
+const NAMES_MAX = 10;
 
 /** Undefined unless the call is for the containers of a federated namespace. Call it after authorization. */
 export async function findMembers({ deps, query, attributes }: QueryCall): Promise<NamespaceMembers | undefined> {
@@ -24,6 +26,20 @@ export async function findMembers({ deps, query, attributes }: QueryCall): Promi
   throw new BadRequestError(
     `invalid parameter node: must be MEMBER or MEMBER/NODE, of a member that has the namespace ${namespace}`,
   );
+}
+
+/** Names the members that a query leaves out. A namespace of this name there may be their own, so it is not sent. */
+export function skippedMemberWarnings(
+  { query }: Pick<QueryCall, 'query'>,
+  members: NamespaceMembers | undefined,
+): string[] {
+  if (!members?.others.length || query.all('node').some(Boolean)) return [];
+  const { others } = members;
+  const rest = others.length > NAMES_MAX ? ` and ${others.length - NAMES_MAX} more` : '';
+  const list = others.toSorted().slice(0, NAMES_MAX).join(', ') + rest;
+  return [
+    `skipped the members that the namespace ${query.get('namespace')} does not use now: ${list}; if it used one earlier, its logs are still there, so repeat the command with that member's kubeconfig`,
+  ];
 }
 
 /** Describes the failures that a member reports of its nodes. */

@@ -5,8 +5,9 @@ import type { ApiResponse } from '../../../gateway/api-request.js';
 import { authorizeWhole } from '../../../gateway/node-queries/pod-scope.js';
 import { nodesOf, type QueryCall, querierOf } from '../../../gateway/node-queries/query-call.js';
 import { jsonResponse } from '../../../gateway/respond.js';
+import { withWarnings } from '../../../gateway/warnings.js';
 import { selectorOf, timeoutMsOf } from './search-options.js';
-import { describeFailures, findMembers, MemberQuerier } from './member-querier.js';
+import { describeFailures, findMembers, MemberQuerier, skippedMemberWarnings } from './member-querier.js';
 
 export async function purgeLogs(call: QueryCall): Promise<ApiResponse> {
   const { request, query } = call;
@@ -34,5 +35,6 @@ export async function purgeLogs(call: QueryCall): Promise<ApiResponse> {
   const purge = { name: 'purge-logs', request: (): RunSelector => ({ ...selector, scope: { namespace } }), receive };
   const querier = members ? new MemberQuerier(call, members) : querierOf(call);
   const failures = await querier.queryAll(nodes, purge, timeoutMsOf(query));
-  return jsonResponse(200, { ...count, nodes: nodes.length, failures } satisfies PurgeResult);
+  const result: PurgeResult = { ...count, nodes: nodes.length, failures };
+  return withWarnings(jsonResponse(200, result), skippedMemberWarnings(call, members));
 }

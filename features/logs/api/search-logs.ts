@@ -6,11 +6,12 @@ import type { ApiResponse, ResponseSink } from '../../../gateway/api-request.js'
 import { authorizePods, authorizeWhole } from '../../../gateway/node-queries/pod-scope.js';
 import { nodesOf, type QueryCall, querierOf } from '../../../gateway/node-queries/query-call.js';
 import type { GatewayDependencies } from '../../../gateway/resource-call.js';
+import { withWarnings } from '../../../gateway/warnings.js';
 import { LogFollower } from './follow-logs.js';
 import { searchOptionsOf } from './search-options.js';
 import { searchPast } from './search-past.js';
 import { SearchSlots } from '../../../gateway/node-queries/search-slots.js';
-import { findMembers } from './member-querier.js';
+import { findMembers, skippedMemberWarnings } from './member-querier.js';
 import { memberSearch } from './member-search.js';
 
 /** A search of the past may hold tens of megabytes, and following holds only streams. */
@@ -79,7 +80,9 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
       sink.abort(); // Without its summary, the response does not look complete.
     }
   };
-  return { status: 200, headers: { ...HEADERS }, run: (sink) => void run(sink) };
+  // An administrator checks a purge with a pattern. A team is not told the names of other members.
+  const warnings = query.pattern !== undefined && !scope.grants ? skippedMemberWarnings(call, members) : [];
+  return withWarnings({ status: 200, headers: { ...HEADERS }, run: (sink) => void run(sink) }, warnings);
 }
 
 /** A node's own logs need `nodes/log` for each named node, or for all. */
