@@ -4,7 +4,7 @@ import { findObject } from '../../client/find-object.js';
 import { findOwnedClaims } from '../../client/find-owned-claims.js';
 import { pathOf, type ResourceType } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
-import { hasClaimTemplates, mayDeleteMemberClaims } from '../../schemas/federation/claim-retention.js';
+import { mayDeleteMemberClaims, mayHaveMemberClaims } from '../../schemas/federation/claim-retention.js';
 import { isFederated } from '../../schemas/federation/federated-namespace.js';
 import type { Placement } from '../../schemas/federation/placement.js';
 import type { Manifest } from '../../schemas/federation/work.js';
@@ -75,9 +75,9 @@ async function pruneObject({ client, types, report }: PruneContext, file: string
   return !isHelmChart(entry) || (await findObject(client, where)) === undefined;
 }
 
-/** The claims of a federated StatefulSet exist only in its members. */
+/** The claims of a federated object exist only in its members. */
 async function ownsMemberClaim(client: ClusterClient, object: Manifest): Promise<boolean> {
-  if (!hasClaimTemplates(object)) return false;
+  if (!object.metadata.namespace || !mayHaveMemberClaims(object)) return false;
   const home = `namespaces/${object.metadata.namespace}`;
   if (!isFederated((await client.get<ApiObject>(`/api/v1/${home}`)).metadata)) return false;
   const { items } = await client.get<{ items: readonly Placement[] }>(`/apis/troupe.dev/v1/${home}/placements`);
@@ -92,7 +92,7 @@ async function whyKept(
   const { apiVersion, kind, metadata } = object;
   if (KEPT_KINDS.includes(`${groupOf(apiVersion)}/${kind}`)) return 'this kind is never pruned';
   if (metadata.annotations?.[ADOPTED_ANNOTATION]) return 'it existed before the file defined it';
-  if (await ownsMemberClaim(client, object as Manifest)) return 'deleting it would delete its claims in the members';
+  if (await ownsMemberClaim(client, object as Manifest)) return 'deleting it could delete claims in the members';
   const claims = await findOwnedClaims(client, types, [metadata]);
   return claims.length > 0 ? `deleting it would delete the claim ${claims[0]}` : undefined;
 }

@@ -11,8 +11,17 @@ export const hasClaimTemplates = (object: Manifest): boolean =>
 export const deletesClaims = (object: Manifest, when: 'whenDeleted' | 'whenScaled'): boolean =>
   hasClaimTemplates(object) && specOf(object)!.persistentVolumeClaimRetentionPolicy?.[when] === 'Delete';
 
+/** A custom resource outside the groups of Kubernetes and Troupe. The hub cannot see what an operator creates for it. */
+function mayBeOperated({ apiVersion }: Manifest): boolean {
+  const [group = '', version] = apiVersion.split('/');
+  return version !== undefined && group.includes('.') && !/(^|[.-])(k8s\.io|troupe\.dev)$/.test(group);
+}
+
+export const mayHaveMemberClaims = (object: Manifest): boolean => hasClaimTemplates(object) || mayBeOperated(object);
+
 /** Whether members may delete claims with this object. Any override that mentions the policy counts. */
 export const mayDeleteMemberClaims = (object: Manifest, placements: readonly Placement[]): boolean =>
+  mayBeOperated(object) ||
   deletesClaims(object, 'whenDeleted') ||
   (hasClaimTemplates(object) && placements.some(({ spec }) => JSON.stringify(spec.overrides)?.includes('whenDeleted')));
 

@@ -4,7 +4,7 @@ import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 import { ObjectLookup } from '../../../runtime/writes/object-lookup.js';
 import { NotFoundError } from '../../../schemas/errors.js';
-import { hasClaimTemplates, mayDeleteMemberClaims } from '../../../schemas/federation/claim-retention.js';
+import { mayDeleteMemberClaims, mayHaveMemberClaims } from '../../../schemas/federation/claim-retention.js';
 import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import { type Placement, PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
 import { HELM_KEEPS_DATA, keptWarning } from '../../../schemas/helm/kept-objects.js';
@@ -42,10 +42,10 @@ export const helmDataProtection = (caches: ResourceCaches, kinds: KindCatalog): 
   },
 });
 
-/** The claims of a federated StatefulSet exist only in its members. */
+/** The claims of a federated object exist only in its members. */
 async function ownsMemberClaim(lookup: ObjectLookup, kinds: KindCatalog, object: KubeObject): Promise<boolean> {
   const { namespace = '' } = object.metadata;
-  if (!hasClaimTemplates(object) || !isFederated(await lookup.find('namespaces', namespace))) return false;
+  if (!mayHaveMemberClaims(object) || !isFederated(await lookup.find('namespaces', namespace))) return false;
   const placements = kinds.byType(PLACEMENT_TYPE) ? await lookup.allFresh<Placement>(PLACEMENT_TYPE, namespace) : [];
   return mayDeleteMemberClaims(object, placements);
 }

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { helmDataProtection } from '../../../../../features/helm/admission/helm-data-protection.js';
 import { pruneObjects } from '../../../../../features/manifests/prune-objects.js';
+import { mayDeleteMemberClaims } from '../../../../../schemas/federation/claim-retention.js';
 import { FEDERATED_LABEL } from '../../../../../schemas/federation/federated-namespace.js';
 import { PLACEMENT_TYPE } from '../../../../../schemas/federation/placement.js';
 import { FILE_ANNOTATION } from '../../../../../schemas/manifests/manifest-file.js';
@@ -56,4 +57,18 @@ test('the manifests directory keeps the same StatefulSets', async (t) => {
     await pruneObjects({ client, types, report: (text: string) => reports.push(text) } as never, 'db.yaml', [entry]);
     t.regex(reports.join(), one.isKept ? /kept StatefulSet/ : /pruned StatefulSet/);
   }
+});
+
+test("an operator's object may have claims in members, unlike those of Kubernetes and Troupe", (t) => {
+  const mayDelete = (apiVersion: string) =>
+    mayDeleteMemberClaims({ apiVersion, kind: 'A', metadata: { name: 'a' } }, []);
+  t.true(mayDelete('postgresql.cnpg.io/v1'));
+  for (const own of [
+    'v1',
+    'apps/v1',
+    'gateway.networking.k8s.io/v1',
+    'multicluster.x-k8s.io/v1alpha1',
+    'troupe.dev/v1',
+  ])
+    t.false(mayDelete(own), own);
 });
