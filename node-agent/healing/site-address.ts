@@ -18,8 +18,6 @@ const YIELD_AFTER_MS = 30_000;
 const UNFIT_MS = 3_600_000;
 /** By then, the neighbors have noticed an outage that affects them too. */
 const OUTDATED_AFTER_MS = 120_000;
-/** Less than a step of `fitness`: outdated pods and Services are better than a broken data path or ingress proxy. */
-const OUTDATED_PENALTY = 0.5;
 const IN_USE = 'another machine uses it';
 
 export interface AddressSituation {
@@ -31,6 +29,11 @@ export interface AddressSituation {
   readonly fitness: number;
   /** The node misses changes of pods and Services. */
   readonly isOffline?: boolean;
+}
+
+interface Rival extends NonNullable<NeighborReport['address']> {
+  readonly isDetached: boolean;
+  readonly goesFirst: boolean;
 }
 
 export const isHeard = ({ state, unreportedMs }: Neighbor): boolean =>
@@ -74,7 +77,7 @@ export class SiteAddress {
   /** Call it several times per lease, and not concurrently. Never rejects. */
   async update({ ip, neighbors, obstacle, fitness, isOffline }: AddressSituation): Promise<void> {
     this.#offlineSinceMs = isOffline ? (this.#offlineSinceMs ?? this.clock.monotonic()) : undefined;
-    this.#fitness = this.#rank(fitness);
+    this.#fitness = this.clock.monotonic() - this.#failedMs < UNFIT_MS ? 0 : fitness;
     try {
       if (ip !== this.#ip) await this.#release();
       this.#ip = ip;
@@ -89,27 +92,29 @@ export class SiteAddress {
     }
   }
 
-  #rank(fitness: number): number {
+  /** Outdated pods and Services are better than a broken data path or ingress proxy. */
+  #isOutrankedBy({ fitness, isDetached }: Rival): boolean {
     const nowMs = this.clock.monotonic();
-    if (nowMs - this.#failedMs < UNFIT_MS) return 0;
-    const isOutdated = nowMs - (this.#offlineSinceMs ?? nowMs) >= OUTDATED_AFTER_MS;
-    return isOutdated ? Math.max(0, fitness - OUTDATED_PENALTY) : fitness;
+    const isOutdated = nowMs - (this.#offlineSinceMs ?? nowMs) >= OUTDATED_AFTER_MS && !isDetached;
+    return fitness > this.#fitness || (fitness === this.#fitness && isOutdated);
   }
 
   /** Returns why the address cannot be taken, if so. */
   async #keep(ip: string, neighbors: ReadonlyMap<string, Neighbor>): Promise<string | undefined> {
     this.#isHeld = this.holder.isAssigned(ip);
     const heard = [...neighbors].filter(([, neighbor]) => isHeard(neighbor));
-    const rivals = heard.flatMap(([name, { report }]) =>
+    const rivals = heard.flatMap(([name, { report }]): Rival | [] =>
       // One that does not hear this node cannot give way to it.
       report?.address?.ip === ip
-        ? { ...report.address, goesFirst: name < this.node || report.unheard.includes(this.node) }
+        ? {
+            ...report.address,
+            isDetached: report.isDetached,
+            goesFirst: name < this.node || report.unheard.includes(this.node),
+          }
         : [],
     );
     const nowMs = this.clock.monotonic();
-    this.#outrankedMs = rivals.some(({ fitness }) => fitness > this.#fitness)
-      ? (this.#outrankedMs ?? nowMs)
-      : undefined;
+    this.#outrankedMs = rivals.some((rival) => this.#isOutrankedBy(rival)) ? (this.#outrankedMs ?? nowMs) : undefined;
     this.#isYielding = nowMs - (this.#outrankedMs ?? nowMs) >= YIELD_AFTER_MS;
     if (this.#isYielding || (this.#isHeld && rivals.some(({ isHeld, goesFirst }) => isHeld && goesFirst))) {
       await this.#release();

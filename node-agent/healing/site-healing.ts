@@ -129,7 +129,9 @@ export class SiteHealing {
     if (!machine.connected || (ip && feeds.subscribe(neighborFeed).position === INITIAL_POSITION)) return;
     const unfit = machine.isRuntimeUp && !machine.isShuttingDown ? undefined : 'the node is not ready';
     const { neighbors } = this.#neighborhood;
-    const own = { obstacle: obstacle ?? unfit, fitness: machine.fitness, isOffline: endpoints.isOffline };
+    // A simulated node is never detached, so it would take its offline neighbors for online.
+    const isOffline = endpoints.isOffline && endpoints.isDetached;
+    const own = { obstacle: obstacle ?? unfit, fitness: machine.fitness, isOffline };
     await this.#address.update({ ip, neighbors, ...own });
   }
 

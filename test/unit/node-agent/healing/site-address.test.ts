@@ -40,7 +40,7 @@ test('a holder does not leave the address to a less fit node after one failed re
 });
 
 test('an offline holder leaves the address to a neighbor that is online, but not to one that is offline too', async (t) => {
-  async function holdsAfterMinutes(neighborFitness: (nowMs: number) => number): Promise<boolean> {
+  async function holdsAfterMinutes(isDetached: (nowMs: number) => boolean, fitness = 3): Promise<boolean> {
     let [nowMs, isAssigned] = [0, true];
     const holder = {
       findObstacle: () => undefined,
@@ -52,12 +52,14 @@ test('an offline holder leaves the address to a neighbor that is online, but not
     const address = new SiteAddress('a', holder as never, { monotonic: () => nowMs } as never);
     const ip = '10.0.0.9';
     for (; nowMs < 300_000; nowMs += 2_000) {
-      const report = { unheard: [], address: { ip, isHeld: false, fitness: neighborFitness(nowMs) } };
+      const report = { unheard: [], isDetached: isDetached(nowMs), address: { ip, isHeld: false, fitness } };
       const neighbors = new Map([['b', { state: 'alive', unreportedMs: 0, report } as never]]);
       await address.update({ ip, neighbors, obstacle: undefined, fitness: 3, isOffline: true });
     }
     return isAssigned;
   }
-  t.false(await holdsAfterMinutes(() => 3));
-  t.true(await holdsAfterMinutes((nowMs) => (nowMs < 140_000 ? 3 : 2.5)));
+  t.false(await holdsAfterMinutes(() => false));
+  t.true(await holdsAfterMinutes(() => false, 2), 'the neighbor has no ingress proxy');
+  t.true(await holdsAfterMinutes((nowMs) => nowMs >= 140_000), 'the neighbor notices the outage late');
+  t.true(await holdsAfterMinutes((nowMs) => nowMs < 200_000 || nowMs > 220_000), 'the neighbor restarts');
 });
