@@ -50,6 +50,7 @@ export class Neighbor {
   readonly #path: PathWatch | undefined;
   #report: NeighborReport | undefined;
   #noRuntimeMs = 0;
+  #ignoredMs = 0;
   #probedMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -92,6 +93,11 @@ export class Neighbor {
   /** Its machine answers, but its agent is down, has other keys or is behind a firewall. */
   get isMute(): boolean {
     return this.state === 'alive' && this.unreportedMs >= MUTE_AFTER_MS;
+  }
+
+  /** Its machine runs, but its agent no longer knows this node or is down. Unlike `isMute`, its pods may be gone. */
+  get ignoresRequests(): boolean {
+    return this.state !== 'unreached' && this.#ignoredMs >= MUTE_AFTER_MS;
   }
 
   /** Called when the neighbor has asked this node, which ends a backoff. */
@@ -148,6 +154,8 @@ export class Neighbor {
     const pods = this.pods.judge(answer === 'hung');
     const showsLife = this.#showsLife(answer, pods);
     this.silentMs = showsLife ? 0 : this.silentMs + spentMs;
+    const isIgnored = answer === 'machine' || (answer === 'silent' && showsLife);
+    this.#ignoredMs = isIgnored ? this.#ignoredMs + spentMs : 0;
     if (this.state === 'unreached') return;
     const isUnproven = pods === 'unknown' && (answer === 'hung' || answer === 'no-runtime');
     if (showsLife) this.state = 'alive';

@@ -5,6 +5,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import { type NeighborReport, SITE_ADDRESS_CONDITION } from '../../schemas/sites/neighbors.js';
 import type { ConditionTuple } from '../node/pressure.js';
+import { AddressOffer } from './address-offer.js';
 import type { Neighbor } from './neighbor.js';
 import type { AddressHolder } from './site-network.js';
 
@@ -29,6 +30,8 @@ export interface AddressSituation {
   readonly fitness: number;
   /** The node misses changes of pods and Services. */
   readonly isOffline?: boolean;
+  /** The control plane does not know the machine, as after a restore. */
+  readonly isUnknown?: boolean;
 }
 
 interface Rival extends NonNullable<NeighborReport['address']> {
@@ -49,6 +52,8 @@ export class SiteAddress {
   #isYielding = false;
   #offlineSinceMs: number | undefined;
   #failedMs = Number.NEGATIVE_INFINITY;
+  /** Defined while this node is no member and a neighbor may be one. */
+  #offer: AddressOffer | undefined;
 
   constructor(
     private readonly node: string,
@@ -75,7 +80,9 @@ export class SiteAddress {
   }
 
   /** Call it several times per lease, and not concurrently. Never rejects. */
-  async update({ ip, neighbors, obstacle, fitness, isOffline }: AddressSituation): Promise<void> {
+  async update({ ip, neighbors, obstacle, fitness, isOffline, isUnknown }: AddressSituation): Promise<void> {
+    const mustOffer = isUnknown && [...neighbors.values()].some(({ ignoresRequests }) => ignoresRequests);
+    this.#offer = mustOffer ? (this.#offer ?? new AddressOffer(this.clock)) : undefined;
     this.#offlineSinceMs = isOffline ? (this.#offlineSinceMs ?? this.clock.monotonic()) : undefined;
     this.#fitness = this.clock.monotonic() - this.#failedMs < UNFIT_MS ? 0 : fitness;
     try {
@@ -120,12 +127,17 @@ export class SiteAddress {
       await this.#release();
       return undefined;
     }
+    if (this.#offer?.isDue) await this.#release();
     if (!this.#isHeld) {
       const isUndecided = heard.some(([, { report }]) => !report);
       if (isUndecided || rivals.some(({ isHeld, goesFirst }) => isHeld || goesFirst)) return undefined;
       if (neighbors.size > 0 && [...neighbors.values()].every(({ state }) => state === 'unreached'))
         return 'no neighbor has answered yet';
-      if (await this.holder.isInUse(ip)) return IN_USE;
+      if (await this.holder.isInUse(ip)) {
+        this.#offer = undefined;
+        return IN_USE;
+      }
+      if (this.#offer && !this.#offer.expire()) return undefined;
     }
     await this.holder.hold(ip, this.clock.monotonic() + LEASE_MS);
     this.#isHeld = true;

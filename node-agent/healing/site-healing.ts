@@ -1,5 +1,6 @@
 /** Follows the node's neighbors, and lets its endpoints, its spares and its site's address react to them. */
 import type { Timer } from '../../runtime/process/clock.js';
+import type { Standing } from '../../schemas/fleet/former-machine.js';
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import { serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
@@ -33,8 +34,8 @@ export interface HealingPorts {
   readonly store?: Saved<HealingRecord> | undefined;
   /** Called when a neighbor is lost, since the cause may be on this machine. */
   readonly onLoss?: () => void;
-  /** Whether the machine was removed from the cluster. Its neighbors then no longer talk to it. */
-  readonly isRemoved?: () => boolean;
+  /** Members do not talk to a machine that the control plane has removed or lost. */
+  readonly standing?: () => Standing;
 }
 
 export class SiteHealing {
@@ -123,7 +124,8 @@ export class SiteHealing {
   async #keepAddress(): Promise<void> {
     const { endpoints, feeds, machine, site } = this.agent;
     const ip = machine.canHeal ? site.settings?.healing?.address : undefined;
-    const obstacle = ip && this.#findAddressObstacle(ip);
+    const standing = (ip && this.ports.standing?.()) || 'Member';
+    const obstacle = ip && this.#findAddressObstacle(ip, standing);
     this.#services.serveAt(obstacle || this.#address.isForeign ? undefined : ip);
     // A starting agent leaves the address alone until it knows its neighbors and its containers.
     if (!machine.connected || (ip && feeds.subscribe(neighborFeed).position === INITIAL_POSITION)) return;
@@ -131,12 +133,12 @@ export class SiteHealing {
     const { neighbors } = this.#neighborhood;
     // A simulated node is never detached, so it would take its offline neighbors for online.
     const isOffline = endpoints.isOffline && endpoints.isDetached;
-    const own = { obstacle: obstacle ?? unfit, fitness: machine.fitness, isOffline };
+    const own = { obstacle: obstacle ?? unfit, fitness: machine.fitness, isOffline, isUnknown: standing !== 'Member' };
     await this.#address.update({ ip, neighbors, ...own });
   }
 
-  #findAddressObstacle(ip: string): string | undefined {
-    if (this.ports.isRemoved?.()) return 'the machine was removed from the cluster';
+  #findAddressObstacle(ip: string, standing: Standing): string | undefined {
+    if (standing === 'Revoked') return 'the machine was removed from the cluster';
     const { items } = this.agent.feeds.subscribe(neighborFeed);
     if (items.size > SITE_NODES_MAX) return `the site has more than ${SITE_NODES_MAX} nodes`;
     const owner = [...items].find(([, { address }]) => address === ip)?.[0];

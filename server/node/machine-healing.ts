@@ -47,7 +47,7 @@ export async function openHealing(
         holder: new LinuxAddressHolder({ ...parts, clock, logger }),
         store: fileOf(HEALING_FILE),
         onLoss: parts.onLoss,
-        isRemoved: () => readStanding(dataDirectory) === 'Revoked',
+        standing: () => readStanding(dataDirectory),
       });
     },
   };

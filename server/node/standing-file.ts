@@ -9,7 +9,13 @@ const fileIn = (dataDirectory: string): string => path.join(dataDirectory, 'stan
 
 export function readStanding(dataDirectory: string): Standing {
   const file = fileIn(dataDirectory);
-  return existsSync(file) ? (readFileSync(file, 'utf8').trim() as Standing) : 'Member';
+  try {
+    return readFileSync(file, 'utf8').trim() as Standing;
+  } catch (error) {
+    // The supervisor may delete the file at any moment.
+    if (!existsSync(file)) return 'Member';
+    throw error;
+  }
 }
 
 /** A revocation is never overwritten, because a restored control plane may have lost it. */

@@ -63,3 +63,43 @@ test('an offline holder leaves the address to a neighbor that is online, but not
   t.true(await holdsAfterMinutes((nowMs) => nowMs >= 140_000), 'the neighbor notices the outage late');
   t.true(await holdsAfterMinutes((nowMs) => nowMs < 200_000 || nowMs > 220_000), 'the neighbor restarts');
 });
+
+/** Returns for how many of 600 seconds the first holder has the address, and for how many no node has it. */
+async function holdBeside(
+  neighbor: object,
+  { isUnknown = true, takesIt = false },
+): Promise<[own: number, free: number]> {
+  let owner: string | undefined = 'a';
+  let [nowMs, own, free] = [0, 0, 0];
+  const holder = {
+    findObstacle: () => undefined,
+    isAssigned: () => owner === 'a',
+    isInUse: async () => owner === 'b',
+    hold: async () => void (owner = 'a'),
+    release: async () => void (owner = undefined),
+  };
+  const address = new SiteAddress('a', holder as never, { monotonic: () => nowMs } as never);
+  const neighbors = new Map([['b', { state: 'lost', unreportedMs: 60_000, ...neighbor } as never]]);
+  for (; nowMs < 600_000; nowMs += 2_000) {
+    await address.update({ ip: '10.0.0.9', neighbors, obstacle: undefined, fitness: 3, isOffline: true, isUnknown });
+    if (owner === 'a') own += 2;
+    if (owner === undefined) free += 2;
+    if (takesIt && nowMs >= 4_000) owner ??= 'b';
+  }
+  return [own, free];
+}
+
+test('a holder that the control plane has lost leaves the address to a member', async (t) => {
+  t.deepEqual(await holdBeside({ ignoresRequests: true }, { takesIt: true }), [0, 6]);
+});
+
+test('a holder that the control plane has lost takes the address back if no member wants it', async (t) => {
+  t.deepEqual(await holdBeside({ ignoresRequests: true }, {}), [576, 24]);
+});
+
+test('a holder offers the address neither to a dead neighbor, nor to one that knows it, nor as a member', async (t) => {
+  const report = { unheard: [], isDetached: true, address: { ip: '10.0.0.9', isHeld: false, fitness: 3 } };
+  t.deepEqual(await holdBeside({}, {}), [600, 0]);
+  t.deepEqual(await holdBeside({ state: 'alive', unreportedMs: 0, report }, {}), [600, 0]);
+  t.deepEqual(await holdBeside({ ignoresRequests: true }, { isUnknown: false }), [600, 0]);
+});
