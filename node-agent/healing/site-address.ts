@@ -32,9 +32,12 @@ export interface AddressSituation {
   readonly isOffline?: boolean;
   /** The control plane does not know the machine, as after a restore. */
   readonly isUnknown?: boolean;
+  /** The neighbors that run a rollout which this node has missed. */
+  readonly newerNodes?: readonly string[];
 }
 
 interface Rival extends NonNullable<NeighborReport['address']> {
+  readonly name: string;
   readonly isDetached: boolean;
   readonly goesFirst: boolean;
 }
@@ -51,6 +54,7 @@ export class SiteAddress {
   #outrankedMs: number | undefined;
   #isYielding = false;
   #offlineSinceMs: number | undefined;
+  #newerNodes: readonly string[] = [];
   #failedMs = Number.NEGATIVE_INFINITY;
   /** Defined while this node is no member and a neighbor may be one. */
   #offer: AddressOffer | undefined;
@@ -80,7 +84,16 @@ export class SiteAddress {
   }
 
   /** Call it several times per lease, and not concurrently. Never rejects. */
-  async update({ ip, neighbors, obstacle, fitness, isOffline, isUnknown }: AddressSituation): Promise<void> {
+  async update({
+    ip,
+    neighbors,
+    obstacle,
+    fitness,
+    isOffline,
+    isUnknown,
+    newerNodes,
+  }: AddressSituation): Promise<void> {
+    this.#newerNodes = newerNodes ?? [];
     const mustOffer = isUnknown && [...neighbors.values()].some(({ ignoresRequests }) => ignoresRequests);
     this.#offer = mustOffer ? (this.#offer ?? new AddressOffer(this.clock)) : undefined;
     this.#offlineSinceMs = isOffline ? (this.#offlineSinceMs ?? this.clock.monotonic()) : undefined;
@@ -100,10 +113,10 @@ export class SiteAddress {
   }
 
   /** Outdated pods and Services are better than a broken data path or ingress proxy. */
-  #isOutrankedBy({ fitness, isDetached }: Rival): boolean {
+  #isOutrankedBy({ name, fitness, isDetached }: Rival): boolean {
     const nowMs = this.clock.monotonic();
     const isOutdated = nowMs - (this.#offlineSinceMs ?? nowMs) >= OUTDATED_AFTER_MS && !isDetached;
-    return fitness > this.#fitness || (fitness === this.#fitness && isOutdated);
+    return fitness > this.#fitness || (fitness === this.#fitness && (isOutdated || this.#newerNodes.includes(name)));
   }
 
   /** Returns why the address cannot be taken, if so. */
@@ -115,6 +128,7 @@ export class SiteAddress {
       report?.address?.ip === ip
         ? {
             ...report.address,
+            name,
             isDetached: report.isDetached,
             goesFirst: name < this.node || report.unheard.includes(this.node),
           }

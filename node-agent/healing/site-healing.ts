@@ -2,12 +2,12 @@
 import type { Timer } from '../../runtime/process/clock.js';
 import type { Standing } from '../../schemas/fleet/former-machine.js';
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
-import { serviceFeed } from '../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { neighborFeed, SITE_NODES_MAX } from '../../schemas/sites/neighbors.js';
+import { neighborFeed, type PodReport, SITE_NODES_MAX } from '../../schemas/sites/neighbors.js';
 import type { HealingAgent } from '../node/lazy-healing.js';
 import type { Saved } from '../node/site-store.js';
-import { ASK_INTERVAL_MS } from './neighbor.js';
+import { ASK_INTERVAL_MS, type Neighbor } from './neighbor.js';
 import { neighborConditions } from './neighbor-conditions.js';
 import { Neighborhood, type SavedNeighbor } from './neighborhood.js';
 import { NodeViews } from './node-views.js';
@@ -16,6 +16,7 @@ import { isHeard, SiteAddress } from './site-address.js';
 import type { AddressHolder, NeighborLink, OwnAnswer, TcpProbes } from './site-network.js';
 import { SiteServices } from './site-services.js';
 import { SpareStarter } from './spare-starter.js';
+import { findSuccessors, indexServices, type ServiceIndex, withOrigins } from './successors.js';
 
 /** What outlasts a reboot. */
 export interface HealingRecord {
@@ -134,7 +135,7 @@ export class SiteHealing {
     // A simulated node is never detached, so it would take its offline neighbors for online.
     const isOffline = endpoints.isOffline && endpoints.isDetached;
     const own = { obstacle: obstacle ?? unfit, fitness: machine.fitness, isOffline, isUnknown: standing !== 'Member' };
-    await this.#address.update({ ip, neighbors, ...own });
+    await this.#address.update({ ip, neighbors, newerNodes: [...this.#spares.superseded.values()], ...own });
   }
 
   #findAddressObstacle(ip: string, standing: Standing): string | undefined {
@@ -163,18 +164,43 @@ export class SiteHealing {
     if (!machine.isRuntimeUp) return 'no-runtime';
     if (!isSmallSite) return { pods: [], isDetached: false, unheard: [] };
     const unheard = [...neighbors].flatMap(([name, neighbor]) => (isHeard(neighbor) ? [] : name));
-    return { pods: endpoints.ownPods, isDetached: endpoints.isDetached, unheard, address: this.#address.report };
+    return { pods: this.#reportPods(asker), isDetached: endpoints.isDetached, unheard, address: this.#address.report };
+  }
+
+  #reportPods(asker: string): PodReport[] {
+    const { superseded } = this.#spares;
+    const pods = this.agent.endpoints.ownPods.map(
+      (pod): PodReport => (superseded.has(pod.uid) && pod.state === 'ready' ? { ...pod, state: 'unready' } : pod),
+    );
+    const isDetached = this.#neighborhood.neighbors.get(asker)?.report?.isDetached;
+    return isDetached ? withOrigins(pods, this.agent.pods(), this.#indexServices()) : pods;
+  }
+
+  #indexServices(): ServiceIndex {
+    const { endpoints, feeds } = this.agent;
+    return indexServices(endpoints.isRouted ? feeds.subscribe(endpointSliceFeed).received.values() : []);
+  }
+
+  #updateSpares(): void {
+    const { agent } = this;
+    const neighbors = this.#neighborhood.isSmallSite ? this.#neighborhood.neighbors : new Map<string, Neighbor>();
+    const successors = findSuccessors({
+      pods: agent.pods(),
+      ownReports: agent.endpoints.ownPods,
+      reportsOf: (node) => neighbors.get(node)?.report?.pods,
+      index: () => this.#indexServices(),
+    });
+    this.#spares.update(agent.pods(), neighbors, successors);
   }
 
   #react(): void {
     const { agent } = this;
-    const { neighbors, isSmallSite } = this.#neighborhood;
     agent.endpoints.setNeighbors(this.#views.all, this.#ownPods.withAnswer('refuses'));
     this.#services.keepNodeAddresses(agent.endpoints.isDetached);
     this.#updateConditions();
     if (!agent.machine.connected) return;
     for (const uid of this.#spares.started) if (!agent.isDesired(uid)) this.#spares.started.delete(uid);
-    if (agent.site.settings?.healing) this.#spares.update(agent.pods(), isSmallSite ? neighbors : new Map());
+    if (agent.site.settings?.healing) this.#updateSpares();
     if (!this.#isSaving) void this.#save();
   }
 

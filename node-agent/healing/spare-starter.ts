@@ -4,6 +4,7 @@ import type { PodReport } from '../../schemas/sites/neighbors.js';
 import type { PodStandby } from '../pod/pod-standby.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import type { Neighbor } from './neighbor.js';
+import type { Successor } from './successors.js';
 
 /** Longer than the reboot of a small switch, or a replugged cable. */
 const START_AFTER_MS = 24_000;
@@ -18,6 +19,8 @@ const STOP_AFTER_MS = 60_000;
 const DRAIN_MS = 6_000;
 
 export class SpareStarter {
+  /** By UID, the spares that run only for this node's own clients, and the nodes of their ready successors. */
+  readonly superseded = new Map<string, string>();
   /** The last reported state of each spare's primary, and when it began. */
   readonly #seen = new WeakMap<
     PodStandby,
@@ -30,15 +33,23 @@ export class SpareStarter {
     readonly started: Set<string>,
   ) {}
 
-  update(pods: Iterable<PodWorker>, neighbors: ReadonlyMap<string, Neighbor>): void {
+  update(
+    pods: Iterable<PodWorker>,
+    neighbors: ReadonlyMap<string, Neighbor>,
+    successors: ReadonlyMap<string, Successor>,
+  ): void {
+    this.superseded.clear();
     for (const { uid, standby, terminating } of pods) {
       if (!standby || terminating) continue;
       const neighbor = neighbors.get(standby.primary.node);
-      const [readyMs, downMs] = this.#observe(standby, neighbor);
-      const isNeeded = isGone(neighbor, standby.primary.uid) || downMs >= waitMsFor(neighbor);
+      const { uid: primaryUid, isListed } = successors.get(uid) ?? { uid: standby.primary.uid, isListed: true };
+      const [upMs, downMs] = this.#observe(standby, neighbor, primaryUid);
+      const readyMs = isListed ? upMs : 0;
+      const isNeeded = isGone(neighbor, primaryUid) || downMs >= waitMsFor(neighbor);
       const wasStarted = standby.isStarted || this.started.has(uid);
       if (isNeeded || (wasStarted && readyMs < STOP_AFTER_MS + DRAIN_MS)) {
         this.started.add(uid);
+        if (!isListed && upMs >= STOP_AFTER_MS) this.superseded.set(uid, standby.primary.node);
         standby.start(neighbor?.state === 'lost' ? 'PrimaryNodeLost' : 'PrimaryNotReady', readyMs >= STOP_AFTER_MS);
       } else {
         this.started.delete(uid);
@@ -48,9 +59,9 @@ export class SpareStarter {
   }
 
   /** Returns for how long the primary has been ready, and for how long down. */
-  #observe(standby: PodStandby, neighbor: Neighbor | undefined): [readyMs: number, downMs: number] {
+  #observe(standby: PodStandby, neighbor: Neighbor | undefined, primaryUid: string): [readyMs: number, downMs: number] {
     const nowMs = this.clock.monotonic();
-    const state = neighbor?.report?.pods.find(({ uid }) => uid === standby.primary.uid)?.state;
+    const state = neighbor?.report?.pods.find(({ uid }) => uid === primaryUid)?.state;
     const before = this.#seen.get(standby);
     const sinceMs = before && before.state === state ? before.sinceMs : nowMs;
     this.#seen.set(standby, { state, sinceMs });

@@ -42,6 +42,16 @@ export interface PodReport {
   /** `down`: the node has paused the pod or given it up. */
   readonly state: 'ready' | 'unready' | 'down';
   readonly isSpare?: true;
+  /** Only in answers to a detached node, which may have missed the pod's creation. Absent for spares. */
+  readonly origin?: PodOrigin | undefined;
+}
+
+export interface PodOrigin {
+  /** The same for all versions of a Deployment. */
+  readonly workload: string;
+  readonly created: string;
+  /** The Services in which the pod's own node lists it. */
+  readonly services: readonly string[];
 }
 
 /** A node's answer to its neighbor. Agents of different releases exchange it, so fields may only be added. */

@@ -103,3 +103,20 @@ test('a holder offers the address neither to a dead neighbor, nor to one that kn
   t.deepEqual(await holdBeside({ state: 'alive', unreportedMs: 0, report }, {}), [600, 0]);
   t.deepEqual(await holdBeside({ ignoresRequests: true }, { isUnknown: false }), [600, 0]);
 });
+
+test('a holder that has missed a rollout leaves the address to the offline neighbor that runs it', async (t) => {
+  let nowMs = 0;
+  const holder = {
+    findObstacle: () => undefined,
+    isAssigned: () => true,
+    hold: async () => {},
+    release: async () => {},
+  };
+  const address = new SiteAddress('a', holder as never, { monotonic: () => nowMs } as never);
+  const ip = '10.0.0.9';
+  const report = { unheard: [], isDetached: true, address: { ip, isHeld: false, fitness: 3 } };
+  const neighbors = new Map([['b', { state: 'alive', unreportedMs: 0, report } as never]]);
+  for (; nowMs < 40_000; nowMs += 2_000)
+    await address.update({ ip, neighbors, obstacle: undefined, fitness: 3, newerNodes: ['b'] });
+  t.is(address.report, undefined);
+});
