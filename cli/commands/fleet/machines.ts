@@ -103,14 +103,14 @@ export async function replaceMachine(
 
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
 export async function removeMachine(name: string, options: GuardOptions & AbandonOptions): Promise<void> {
-  const isRemoved = await withCluster(options, async (records, client) => {
+  const removed = await withCluster(options, async (records, client) => {
     const machine = await getMachine(name, records);
     const { address, nonVoting } = machine;
     const reason =
       address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
     if (!(await isAlreadyLost(machine, options))) await assertMayLose(name, client, options);
-    if (!(await confirmAbandon(machine, client, options))) return false;
+    if (!(await confirmAbandon(machine, client, options))) return undefined;
     const directory = new FleetDirectory(options.fleet);
     // A gateway without credentials still accepts connections, and so would stay an endpoint of the API.
     if (nonVoting && directory.exists) {
@@ -122,10 +122,12 @@ export async function removeMachine(name: string, options: GuardOptions & Abando
         .catch((error: Error) => stderr.line(`Warning: ${error.message}.`));
     }
     await records.deleteMachine(name, Date.now());
-    return true;
+    return machine;
   });
-  if (!isRemoved) return;
+  if (!removed) return;
+  const isWorker = removed.address === undefined && removed.nonVoting === undefined;
+  const keys = isWorker ? '' : "; a control-plane node holds the cluster's keys until then";
   stdout.line(
-    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes; a control-plane node holds the cluster's keys until then.`,
+    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes${keys}.`,
   );
 }
