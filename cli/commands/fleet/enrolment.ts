@@ -8,6 +8,8 @@ import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { parseJoinToken } from '../../../schemas/fleet/join-token.js';
 import { tokenSecretName } from '../../../schemas/fleet/machine-record.js';
 import { commandLine, followUpLine } from '../../../server/process/command-line.js';
+import { stderr } from '../../../server/process/terminal.js';
+import type { Site } from '../../../schemas/sites/site.js';
 import { columnsOf } from '../../output/table.js';
 import { decideReturn, readReturning } from '../../../fleet/join/former-machines.js';
 import { formerIdOf } from '../../../schemas/fleet/former-machine.js';
@@ -26,9 +28,12 @@ interface CreateOptions extends MachinesOptions {
 export function createEnrolmentToken(options: CreateOptions): Promise<string> {
   const enrolment = options.requireApproval ? { applicants: [] } : {};
   const wanted = { ...options, isControl: false, hours: options.days * 24, enrolment };
-  return withCluster(options, async (records) => {
+  return withCluster(options, async (records, client) => {
     await assertOwnCluster(options);
+    const { items: sites } = await client.get<{ items: Site[] }>('/apis/troupe.dev/v1/sites');
     const token = await createJoinToken(wanted, tokenContextOf(new FleetDirectory(options.fleet), records), Date.now());
+    if (!sites.some(({ metadata }) => metadata.name === options.site))
+      stderr.line(`Warning: Site ${options.site} does not exist: check the name with \`${followUpLine('sites')}\`.`);
     return `Created enrolment token ${parseJoinToken(token).id} for site ${options.site}. Run this in the disk image:\n\n  ${commandLine('enrolment', ['prepare', token])}\n`;
   });
 }
