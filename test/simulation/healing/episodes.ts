@@ -113,12 +113,18 @@ async function localCut(shop: Shop): Promise<void> {
   shop.cutLink('none');
 }
 
+/** A neighbor hears within 2 s that the address is free, and takes it within 2 s more. */
+const MOVE_MS = 4_000;
+
 async function oneUplink(shop: Shop): Promise<void> {
   shop.forbidsSpares = shop.requiresTill = 'a node that has lost only the control plane keeps its pods and its traffic';
   shop.count("one node's link cut");
   for (const cut of shop.machines.length > 2 ? shop.machines : [shop.tillNode]) {
     for (const one of shop.machines) one.cut = one === cut ? 'both' : 'none';
+    shop.moveBudgetMs = shop.holders.includes(cut) ? MOVE_MS : 0;
     await shop.sleep(200_000);
+    const hasMoved = () => shop.holders.length === 1 && !shop.holders.includes(cut);
+    await shop.within(90_000, 'the address moves to a node that is online', hasMoved);
     shop.check('an offline node keeps its spares', !shop.pods.some(({ metadata }) => metadata.deletionTimestamp));
   }
   shop.cutLink('none');

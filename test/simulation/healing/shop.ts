@@ -65,6 +65,8 @@ export class Shop {
   forbidsSpares: string | undefined;
   /** The invariant that a failed request to the till would break now. */
   requiresTill: string | undefined;
+  /** For how much longer `requiresTill` accepts that no node holds the address. */
+  moveBudgetMs = 0;
   readonly #lan: SimulatedSiteNetwork;
   readonly #client: ApiClient;
   #failedSteps = 0;
@@ -161,6 +163,10 @@ export class Shop {
     if (!this.requiresTill) return this.#client.sleep(ms);
     for (let sleptMs = 0; sleptMs < ms; sleptMs += STEP_MS) {
       await this.#client.sleep(STEP_MS);
+      if (this.holders.length === 0 && this.moveBudgetMs > 0) {
+        this.moveBudgetMs -= STEP_MS;
+        continue;
+      }
       // A single step may fall between a container's exit and the update of its endpoint.
       this.#failedSteps = this.answers('till') ? 0 : this.#failedSteps + 1;
       this.check(this.requiresTill, this.#failedSteps < 2);
@@ -202,6 +208,7 @@ export class Shop {
       return steadySteps > 70; // Long enough for every agent to reconnect.
     });
     this.forbidsSpares = this.requiresTill = undefined;
+    this.moveBudgetMs = 0;
   }
 
   setPortClosed(isClosed: boolean): void {
