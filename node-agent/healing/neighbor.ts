@@ -154,7 +154,7 @@ export class Neighbor {
     const pods = this.pods.judge(answer === 'hung');
     const showsLife = this.#showsLife(answer, pods);
     this.silentMs = showsLife ? 0 : this.silentMs + spentMs;
-    const isIgnored = answer === 'machine' || (answer === 'silent' && showsLife);
+    const isIgnored = (answer === 'silent' && showsLife) || answer === 'machine';
     this.#ignoredMs = isIgnored ? this.#ignoredMs + spentMs : 0;
     if (this.state === 'unreached') return;
     const isUnproven = pods === 'unknown' && (answer === 'hung' || answer === 'no-runtime');
