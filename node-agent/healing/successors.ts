@@ -73,7 +73,9 @@ export function findSuccessors(search: SuccessorSearch): Map<string, Successor> 
     if (!standby || terminating || !created) continue;
     const { primary } = standby;
     const reports = search.reportsOf(primary.node) ?? [];
-    if (reports.some((one) => one.uid === primary.uid) || !reports.some(({ origin }) => origin)) continue;
+    // Offline, a deleted primary stays in the reports, but without an origin.
+    const current = reports.filter(({ origin }) => origin);
+    if (current.length === 0 || current.some((one) => one.uid === primary.uid)) continue;
     index ??= search.index();
     const own = search.ownReports.find((one) => one.uid === uid);
     const workload = workloadOf(namespace, primary.owner, primary.labels);

@@ -42,7 +42,7 @@ export interface PodReport {
   /** `down`: the node has paused the pod or given it up. */
   readonly state: 'ready' | 'unready' | 'down';
   readonly isSpare?: true;
-  /** Only in answers to a detached node, which may have missed the pod's creation. Absent for spares. */
+  /** Only in answers to a detached node, which may have missed the pod's creation. Absent for spares and deleted pods. */
   readonly origin?: PodOrigin | undefined;
 }
 

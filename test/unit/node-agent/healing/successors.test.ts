@@ -12,6 +12,7 @@ const CURRENT = {
   services: ['shop/web'],
   listedIn: ['shop/web'],
   isOldAgent: false,
+  terminating: [] as PodReport[],
 };
 
 function reportsOf({ deployment, created, state, services, isOldAgent }: typeof CURRENT): PodReport[] {
@@ -37,7 +38,7 @@ function aStartedSpare(uid: string) {
 /** Returns the states of the spares after two minutes beside the neighbor's pod. */
 function runSpares(changes: Partial<typeof CURRENT>, uids = ['spare']): string[] {
   const current = { ...CURRENT, ...changes };
-  const [spares, pods] = [uids.map(aStartedSpare), reportsOf(current)];
+  const [spares, pods] = [uids.map(aStartedSpare), [...reportsOf(current), ...current.terminating]];
   const neighbor = { state: 'alive', wasSeen: true, silentMs: 0, unreportedMs: 0, report: { pods } };
   const successors = findSuccessors({
     pods: spares as never,
@@ -72,4 +73,8 @@ test('a spare keeps serving beside a pod that does not replace it', (t) => {
     { isOldAgent: true },
   ];
   for (const changes of cases) t.deepEqual(runSpares(changes), ['serving'], JSON.stringify(changes));
+});
+
+test('a primary that was still terminating when the link failed does not hide its successor', (t) => {
+  t.deepEqual(runSpares({ terminating: [{ uid: 'primary-of-spare', addresses: [], state: 'unready' }] }), ['stopped']);
 });
