@@ -199,11 +199,13 @@ function authOptions(
   }
 }
 
+const WRONG_TIME = /CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/;
+
 function toUnusableError(error: Error, where: string): BusUnusableError {
   // Even a wrong certificate may be temporary here: captive portals and proxies answer for port 443 while a link is down.
   if (error.name === 'WebSocketDialError')
     return new BusUnusableError(
-      `failed to connect to NATS at ${where} over WebSocket (${error.message}): check the address, the CA and HTTPS_PROXY`,
+      `failed to connect to NATS at ${where} over WebSocket (${error.message}): check ${WRONG_TIME.test(error.message) ? 'the clocks of both machines' : 'the address, the CA and HTTPS_PROXY'}`,
       true,
       error,
     );
@@ -221,7 +223,7 @@ function toUnusableError(error: Error, where: string): BusUnusableError {
       false,
       error,
     );
-  if (/CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/.test(cause))
+  if (WRONG_TIME.test(cause))
     return unusable(`cannot verify NATS at ${where} (${error.message}): check the clocks of both machines`, false);
   if (/tls|ssl|certificate|self.signed|altname|UNABLE_TO|CERT_/i.test(cause))
     return unusable(
