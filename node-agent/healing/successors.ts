@@ -43,7 +43,7 @@ export function withOrigins(reports: readonly PodReport[], pods: Iterable<LocalP
     const worker = byUid.get(report.uid);
     const owner = worker && controllerOf(worker.pod);
     if (!worker || !owner || worker.standby || worker.terminating) return report;
-    const { namespace, labels, creationTimestamp: created = '' } = worker.pod.metadata;
+    const { namespace, labels, creationTimestamp: created } = worker.pod.metadata;
     const workload = workloadOf(namespace, owner, labels);
     return { ...report, origin: { workload, created, services: servicesOf(report, index) } };
   });
