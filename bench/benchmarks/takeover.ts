@@ -46,8 +46,9 @@ async function measureTakeovers(cluster: GrowingCluster, pods: number, say: Say)
     await cluster.untilEventsWritten();
     const podBytes = JSON.stringify(await answerOf(connection, FIRST_NAMESPACE)).length * NAMESPACES.length;
     const costs = { calm: [] as Cost[], pods: [] as Cost[], bidder: [] as Cost[] };
-    for (let round = 1; round <= ROUNDS; round++)
-      for (const kind of ['calm', 'pods', 'bidder'] as const) {
+    // The calm rounds come first. A large cluster is still busy after a host's return, which would hide the delay.
+    for (const kind of ['calm', 'pods', 'bidder'] as const)
+      for (let round = 1; round <= ROUNDS; round++) {
         const victim = kind === 'calm' ? undefined : await findOwner(cluster, kind);
         costs[kind].push(await measureRollout(cluster, connection, `${kind}-${round}`, victim));
         say(`round ${round}, ${kind}: ${JSON.stringify(costs[kind].at(-1))}`);
