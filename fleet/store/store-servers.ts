@@ -130,7 +130,8 @@ export function syncUsers(flags: StoreOptions): Promise<string> {
 
 /** The server need not respond. */
 export function removeServer(name: string, flags: StoreOptions): Promise<string> {
-  return withStoreSession(flags, async ({ home, map, server }) => {
+  return withStoreSession(flags, async (session) => {
+    const { home, map, server } = session;
     if (name === HOME) throw new Error('the home server cannot be removed');
     if (!map.servers.some((each) => each.name === name)) server(name); // Throws.
     assertEmpty(map, name);
@@ -141,8 +142,20 @@ export function removeServer(name: string, flags: StoreOptions): Promise<string>
       if (isInMove(now, name)) throw new Error(`${now.move!.type} is being moved to ${now.move!.to}: try again later`);
       return { ...now, servers: now.servers.filter((each) => each.name !== name) };
     });
-    return `Removed store server ${name}. You can stop it.\n`;
+    const sharer = await findSharer(session, name);
+    const advice = sharer ? `Keep its Redis running, which also serves ${sharer}` : 'You can stop it';
+    return `Removed store server ${name}. ${advice}.\n`;
   });
+}
+
+/** Another store server that is a database of the same Redis process. */
+async function findSharer({ map, server }: StoreSession, name: string): Promise<string | undefined> {
+  const runIdOf = async (one: string): Promise<string> => (await server(one).store.reader()).runId;
+  const own = await runIdOf(name).catch(() => undefined);
+  if (own === undefined) return undefined;
+  for (const other of [HOME, ...map.servers.map((each) => each.name)])
+    if (other !== name && (await runIdOf(other).catch(() => undefined)) === own) return other;
+  return undefined;
 }
 
 const isInMove = ({ move }: StoreMap, name: string): boolean => move?.from === name || move?.to === name;

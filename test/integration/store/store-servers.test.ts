@@ -77,6 +77,15 @@ real('a moved type keeps its objects, history, asks and guards, and can move bac
   t.is(await removeServer('second', flags), 'Removed store server second. You can stop it.\n');
 });
 
+real('removing a database of the home server does not advise stopping that server', async (t) => {
+  const { home, flags } = await startSeveral(t);
+  await addServer('twin', `redis://${new URL(adminUrl(home)).host}/1`, flags);
+  t.is(
+    await removeServer('twin', flags),
+    'Removed store server twin. Keep its Redis running, which also serves home.\n',
+  );
+});
+
 real('every write that is acknowledged during moves is kept, in a log without gaps', async (t) => {
   const { flags, host } = await startSeveral(t);
   let token = await owned(host, 'host~1');
