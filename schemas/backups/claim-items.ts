@@ -1,4 +1,5 @@
 /** The claims and Released volumes of the inventory. Pure. */
+import { HUB_ONLY_ANNOTATION, isFederated } from '../federation/federated-namespace.js';
 import { directoryOfVolume } from '../kinds/storage/directory-volumes.js';
 import { keyOfObject, type KubeObject, type PersistentVolume } from '../meta/object.js';
 import { type ClaimBackup, summarizeBackup } from './claim-backup.js';
@@ -12,6 +13,8 @@ export const NOT_ENABLED: Coverage = {
   message: 'backups are not enabled',
   fix: 'see `troupe backup enable --help`',
 };
+
+const IN_MEMBERS = 'its data is in the member clusters';
 
 /** Why backups cannot read a volume that is not built in. */
 export function describeForeignVolume({ spec: { csi, nfs } }: PersistentVolume): string {
@@ -29,8 +32,18 @@ export function coverageFrom({ state, message, last }: ClaimBackup, namespace: s
   return { state: 'Pending', message, last, fix: backUp };
 }
 
+/** A federated claim never gets a volume at the hub. The method Skip would also end its backups in the members. */
+function coverageOfUnbound(claim: KubeObject['metadata'], namespaces: readonly KubeObject[]): Coverage {
+  const namespace = namespaces.find(({ metadata }) => metadata.name === claim.namespace);
+  if (!namespace || !isFederated(namespace.metadata) || claim.annotations?.[HUB_ONLY_ANNOTATION] === 'true')
+    return { state: 'Pending', message: 'it has no volume yet' };
+  if (acceptsGap(namespace, { name: claim.name, mountPaths: [] })) return { state: 'Accepted', message: IN_MEMBERS };
+  const fix = `enable backups in each member, and accept the gap with \`kubectl annotate namespace ${namespace.metadata.name} '${BACKUP_ACCEPT_GAP}=*'\``;
+  return { state: 'Uncovered', message: IN_MEMBERS, fix };
+}
+
 function coverageOfClaim(
-  { policy }: InventorySource,
+  { policy, namespaces }: InventorySource,
   { metadata, spec }: KubeObject,
   volume: PersistentVolume | undefined,
   status: VolumeBackupStatus | undefined,
@@ -46,7 +59,7 @@ function coverageOfClaim(
       message: 'its name is reserved for a host path',
       fix: 'use a claim with another name',
     };
-  if (!spec.volumeName) return { state: 'Pending', message: 'it has no volume yet' };
+  if (!spec.volumeName) return coverageOfUnbound(metadata, namespaces);
   const acceptance = `back it up by other means, and accept the gap with \`kubectl annotate pvc ${name} -n ${namespace} ${BACKUP_METHOD}=Skip\``;
   if (volume && !directoryOfVolume(volume) && backup.state !== 'Skipped')
     return { state: 'Uncovered', message: describeForeignVolume(volume), fix: acceptance };

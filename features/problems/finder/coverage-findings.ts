@@ -55,7 +55,7 @@ export async function findUncoveredData(scope: ProblemScope): Promise<[CacheEntr
     records: await read(VOLUME_BACKUP_TYPE),
     volumes: await read('persistentvolumes'),
     workloads: workloads.flat(),
-    // They can only hide a finding.
+    // The user need not be able to list them.
     namespaces: (await scope.listLookup('namespaces')).map(({ object }) => object),
     policy,
   });

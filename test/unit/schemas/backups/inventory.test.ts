@@ -91,3 +91,16 @@ test('the VolumeBackup of any path has a valid name, which is recognized', (t) =
     t.true(isHostPathRecord(recordNameOf(path)));
   }
 });
+
+test('the hub does not promise to back up a federated claim', (t) => {
+  const labels = { 'troupe.dev/federated': 'true' };
+  const claims = [
+    anObject('PersistentVolumeClaim', 'sent', { spec: {} }),
+    anObject('PersistentVolumeClaim', 'kept', { spec: {} }, { annotations: { 'troupe.dev/hub-only': 'true' } }),
+  ];
+  const statesIn = (metadata: object) =>
+    statesOf({ claims, namespaces: [anObject('Namespace', 'shop', {}, metadata)] });
+  t.deepEqual(statesIn({}), ['sent Pending', 'kept Pending']);
+  t.deepEqual(statesIn({ labels }), ['sent Uncovered', 'kept Pending']);
+  t.deepEqual(statesIn({ labels, annotations: { [ACCEPT]: '*' } }), ['sent Accepted', 'kept Pending']);
+});
