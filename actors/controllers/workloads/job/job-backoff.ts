@@ -4,7 +4,7 @@ import type { View } from '../../../../runtime/views/view.js';
 import { backOffMs } from '../../../../schemas/back-off.js';
 import { type Job, keyOfObject } from '../../../../schemas/meta/object.js';
 import type { Gather, WorkloadObservation } from '../workload.js';
-import { hasFailed } from './job-count.js';
+import { hasFailed, hasSucceeded } from './job-count.js';
 import { finishOf } from './job-finish.js';
 import type { JobPod } from './job-pod.js';
 
@@ -41,7 +41,7 @@ const isFailure = (pod: JobPod, job: Job): boolean =>
  */
 function outcomeHistory({ owner, pods, nowMs }: WorkloadObservation<Job, JobPod>, before = NOTHING): PodOutcomeHistory {
   const successMs = pods
-    .filter(({ phase }) => phase === 'Succeeded')
+    .filter(hasSucceeded)
     .reduce((last, { finishedMs }) => Math.max(last, finishedMs), before.successMs);
   const failureTimeOf = ({ uid, finishedMs }: JobPod) => before.failures.get(uid) ?? Math.min(finishedMs, nowMs);
   const failed = pods.filter((pod) => isFailure(pod, owner)).map((pod) => [pod.uid, failureTimeOf(pod)] as const);

@@ -19,7 +19,11 @@ export const replacesOnlyFailed = ({ spec }: Job): boolean => spec.podReplacemen
 
 /** By default a terminating pod counts as failed, because it would never report failure if its node is gone. */
 export const hasFailed = (pod: JobPod, job: Job): boolean =>
-  pod.phase === 'Failed' || (!replacesOnlyFailed(job) && pod.terminating && pod.phase !== 'Succeeded');
+  pod.phase === 'Failed' ||
+  pod.isInterrupted ||
+  (!replacesOnlyFailed(job) && pod.terminating && pod.phase !== 'Succeeded');
+
+export const hasSucceeded = (pod: JobPod): boolean => pod.phase === 'Succeeded' && !pod.isInterrupted;
 
 const hasValidIndex = ({ index }: JobPod, job: Job): boolean =>
   !isIndexed(job) || (index >= 0 && index < (job.spec.completions ?? 0));
@@ -58,7 +62,7 @@ export function outcomesOf({ owner, pods }: WorkloadObservation<Job, JobPod>): P
   const { status = {}, spec } = owner;
   const uids = uidsIn(owner);
   const fresh = uncountedOf(owner, pods);
-  const successes = fresh.filter(({ phase }) => phase === 'Succeeded');
+  const successes = fresh.filter(hasSucceeded);
   const failures = fresh.filter((pod) => hasFailed(pod, owner) && verdictOn(pod, owner).action !== 'Ignore');
   const completed = isIndexed(owner)
     ? IndexSet.parse(status.completedIndexes, spec.completions ?? 0).with(successes.map(({ index }) => index))
@@ -130,7 +134,7 @@ export function tallyJob(
 /** Returns how to count a pod now. `none` means that it has been counted or never will be. */
 function outcomeOf(pod: JobPod, job: Job, closing: Closing, counted: IndexSet): keyof Uids | 'later' | 'none' {
   if (!hasValidIndex(pod, job)) return isFinished(pod) || pod.terminating || closing.isFinished ? 'none' : 'later';
-  if (pod.phase === 'Succeeded') {
+  if (hasSucceeded(pod)) {
     if (!isIndexed(job)) return 'succeeded';
     return counted.has(pod.index) ? 'none' : 'later'; // Its index must be in the status first.
   }

@@ -3,7 +3,9 @@
  * have an index. Pure.
  */
 import type { ContainerStatus, Job, Pod, PodSpec, PodTemplateSpec } from '../../../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../../../schemas/meta/pod-phase.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
+import { stackOf } from '../../../../schemas/stacks/stack-labels.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodDraft } from '../pod-draft.js';
 import { isActive, type PodItem, podsViewOf } from '../../pod-view.js';
@@ -20,6 +22,8 @@ const NAME_LENGTH_MAX = 58;
 
 export interface JobPod extends PodItem {
   readonly isTracked: boolean;
+  /** A stack's pod that a drain, restore or deletion has stopped. Its exit code says nothing about its work. */
+  readonly isInterrupted: boolean;
   /** -1 if the pod has no index. */
   readonly index: number;
   /** Earlier failures of this index that counted. `ignoredFailures` are those that the failure policy ignored. */
@@ -39,11 +43,18 @@ export interface JobPod extends PodItem {
 
 const isTracked = ({ metadata }: Pod): boolean => metadata.finalizers?.includes(TRACKING) ?? false;
 
+const isInterrupted = (pod: Pod): boolean =>
+  stackOf(pod) !== undefined &&
+  pod.metadata.deletionTimestamp !== undefined &&
+  isTerminalPhase(pod.status?.phase) &&
+  isTracked(pod);
+
 function jobFactsOf(pod: Pod): Omit<JobPod, keyof PodItem> {
   const { annotations } = pod.metadata;
   const containers = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
   return {
     isTracked: isTracked(pod),
+    isInterrupted: isInterrupted(pod),
     index: countIn(annotations?.[INDEX], -1),
     failures: countIn(annotations?.[FAILURES], 0),
     ignoredFailures: countIn(annotations?.[IGNORED], 0),

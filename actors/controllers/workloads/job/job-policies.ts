@@ -13,6 +13,7 @@ const COUNT: Verdict = { action: 'Count' };
 
 /** Returns the action for a failed pod. The first matching rule decides. */
 export function verdictOn(pod: JobPod, { spec: { podFailurePolicy } }: Job): Verdict {
+  if (pod.isInterrupted) return { action: 'Ignore' };
   for (const [i, { action, onExitCodes, onPodConditions = [] }] of (podFailurePolicy?.rules ?? []).entries()) {
     const what = onExitCodes ? matchingExit(pod, onExitCodes) : matchingCondition(pod, onPodConditions);
     if (what === undefined) continue;

@@ -18,7 +18,7 @@ export function aJob(spec: object = {}, status?: object, metadata: object = {}):
 
 /**
  * Parses a pod such as `p1 Succeeded` or `p2 3 Failed` (completion index 3). `counted` means that it has no tracking
- * finalizer. Other options are `exit=42`, `fails=1`, `restarts=2` and `evicted`.
+ * finalizer. Other options are `exit=42`, `fails=1`, `restarts=2`, `evicted` and `stack` (it belongs to a stack).
  */
 export function aJobPod(text: string): JobPod {
   const [name = '', ...words] = text.split(' ');
@@ -27,6 +27,7 @@ export function aJobPod(text: string): JobPod {
   const pod = aPod(name, words, {
     metadata: {
       ...controlledBy('Job'),
+      ...(words.includes('stack') && { labels: { 'stack.troupe.dev/name': 'shop' } }),
       annotations: {
         ...(index && { 'batch.kubernetes.io/job-completion-index': index }),
         ...(valueOf('fails') && { 'batch.kubernetes.io/job-index-failure-count': valueOf('fails') }),

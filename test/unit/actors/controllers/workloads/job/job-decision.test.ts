@@ -287,3 +287,14 @@ test('the last failed pod of an index is kept until its replacement carries the 
   const second = decided(spec, ['a 0 Failed fails=1', 'b 0 ready fails=2']);
   t.deepEqual(second.after.uncountedTerminatedPods, { failed: ['uid-a'] });
 });
+
+test("a stack's pod that was stopped from outside is replaced, whatever its exit code", (t) => {
+  const spec = { backoffLimit: 0, podReplacementPolicy: 'Failed' };
+  for (const pod of ['a Succeeded ending stack', 'a Failed exit=143 ending stack']) {
+    const { does, reasons } = decided(spec, [pod]);
+    t.regex(does, /release a; .*create/);
+    t.deepEqual(reasons, []);
+  }
+  for (const pod of ['a Succeeded stack', 'a Succeeded ending'])
+    t.deepEqual(decided(spec, [pod]).reasons, ['SuccessCriteriaMet=True CompletionsReached']);
+});
