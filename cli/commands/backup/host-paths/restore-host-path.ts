@@ -1,10 +1,11 @@
 /** `troupe restore --namespace --host-path`: restores one host path on this machine, while the cluster runs. */
+import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { findCluster } from '../../../../client/find-cluster.js';
 import type { LocalCluster } from '../../../../features/backups/cluster/local-cluster.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
-import { isOfMachine, overlaps, recordNameOf } from '../../../../schemas/backups/host-paths.js';
+import { isOfMachine, isWithin, overlaps, recordNameOf } from '../../../../schemas/backups/host-paths.js';
 import { findSnapshot, type VolumeSnapshot } from '../../../../schemas/backups/volume-backup.js';
 import { outsideMountsOf } from '../../../../schemas/backups/workload-needs.js';
 import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
@@ -90,15 +91,24 @@ export async function findObstacle(
   if (node !== own && nodes.includes(node))
     return `it belongs to node ${node}, so run this command on that machine, with an administrator's --kubeconfig`;
   if (!nodes.includes(own)) return `this machine (${own}) is not a node of the cluster, so run this command on one`;
-  const writes = ({ spec }: Pod): boolean =>
-    outsideMountsOf(spec).some(
-      ({ kind, name, isReadOnly }) =>
-        kind === 'HostPath' && !isReadOnly && !isOfMachine(name) && name !== '/' && overlaps(name, hostPath),
-    );
-  const pods = await listItems<Pod>(client, `/api/v1/pods?fieldSelector=spec.nodeName%3D${own}`);
-  const { namespace, name } = pods.find((pod) => hasStarted(pod) && writes(pod))?.metadata ?? {};
-  return name && `pod ${namespace}/${name} writes to it, so stop that first, for example with \`troupe stack stop\``;
+  const pods = (await listItems<Pod>(client, `/api/v1/pods?fieldSelector=spec.nodeName%3D${own}`)).filter(hasStarted);
+  const writer = pods.find((pod) => hostMountsOf(pod).some((one) => !one.isReadOnly && overlaps(one.name, hostPath)));
+  if (writer) return describeUser(writer, 'writes to it');
+  const reader = pods.find((pod) => hostMountsOf(pod).some((one) => isMovedAside(one.name, hostPath)));
+  return reader && describeUser(reader, 'would keep reading the replaced files');
 }
+
+/** A mount follows what a restore moves aside, which is a file itself, or the entries of a directory. */
+function isMovedAside(mounted: string, hostPath: string): boolean {
+  if (mounted !== hostPath) return isWithin(hostPath, mounted);
+  return statSync(hostPath, { throwIfNoEntry: false })?.isDirectory() !== true;
+}
+
+const hostMountsOf = ({ spec }: Pod): ReturnType<typeof outsideMountsOf> =>
+  outsideMountsOf(spec).filter(({ kind, name }) => kind === 'HostPath' && !isOfMachine(name) && name !== '/');
+
+const describeUser = ({ metadata: { namespace, name } }: Pod, use: string): string =>
+  `pod ${namespace}/${name} ${use}, so stop that first, for example with \`troupe stack stop\``;
 
 const hasStarted = ({ status }: Pod): boolean =>
   status?.phase === 'Running' || (status?.initContainerStatuses ?? []).some(({ state }) => state?.running);
