@@ -1,6 +1,7 @@
 /**
  * The time for which a run's own fault takes the API away, in a cluster whose supervisor restarts what was killed. It
- * says nothing about the application, so steps wait for its end, and unanswered samples do not count.
+ * says nothing about the application, so steps wait for its end. Unanswered samples do not count, unless the outage
+ * could hide the effect of a fault in the application.
  */
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { isServer } from '../../../schemas/chaos/faults-api.js';
@@ -17,17 +18,20 @@ const GRACE_MS = 3_000;
 export class ApiOutage {
   #excusedUntilMs = Number.NEGATIVE_INFINITY;
   #ended = Promise.resolve();
+  #mayHideHarm = false;
 
   constructor(
     private readonly admin: Pick<ClusterAdmin, 'status' | 'hosts'>,
     private readonly clock: Clock,
   ) {}
 
-  /** Call it after a supervised kill of `target`, and not again before `ended` resolves. */
-  expectAfterKill(target: string): void {
-    if (target !== 'host' && target !== 'gateway' && !isServer(target)) return;
+  /** Call it after a supervised kill of `target`, and not again before `ended` resolves. Returns whether the API goes away. */
+  expectAfterKill(target: string, mayHideHarm = false): boolean {
+    if (target !== 'host' && target !== 'gateway' && !isServer(target)) return false;
+    this.#mayHideHarm = mayHideHarm;
     this.#excusedUntilMs = this.clock.monotonic() + OUTAGE_MS_MAX;
     this.#ended = this.#waitForApi(target, this.#excusedUntilMs);
+    return true;
   }
 
   /** Resolves when the API serves again, or has been away for too long. Never rejects. */
@@ -37,6 +41,9 @@ export class ApiOutage {
 
   /** Whether a request that began at this monotonic time may have failed because of the outage. */
   readonly covers = (beganMs: number): boolean => beganMs < this.#excusedUntilMs;
+
+  /** Whether an unanswered sample that began at this monotonic time is left out. */
+  readonly excuses = (beganMs: number): boolean => !this.#mayHideHarm && this.covers(beganMs);
 
   /** Sends an idempotent request, and repeats it once if the outage may have made it fail. */
   readonly retry = async <T>(request: () => Promise<T>): Promise<T> => {

@@ -59,6 +59,8 @@ export class ChaosRun {
   /** The nodes and sites that must return before these faults count as recovered, by the faults' indexes. */
   readonly #awaitedNodes = new Map<number, string>();
   readonly #nodeReturns: NodeReturns;
+  /** The indexes of the faults in pods and nodes. */
+  readonly #inApplication = new Set<number>();
   #pausedUntilMs = 0;
   /** The end of the fault phase, which late steps postpone. */
   #endMs: number;
@@ -181,8 +183,11 @@ export class ChaosRun {
     const parts = this.#status?.supervisor?.parts;
     const isSupervised = parts?.some((part) => part.name === name || part.site === name);
     if (isSupervised && affectsNodes(action, target)) this.#awaitedNodes.set(this.#done.length, name);
+    if (targetsPods(action) || action.kind === 'outage') this.#inApplication.add(this.#done.length);
     if (action.kind !== 'kill' || !parts) return;
-    this.deps.outage.expectAfterKill(target);
+    const open = [...this.#inApplication].find((index) => this.#recovering.has(index));
+    if (this.deps.outage.expectAfterKill(target, open !== undefined) && open !== undefined && this.#monitor)
+      this.#log(`"${this.#done[open]!.action}" is not over, so checks that the API does not answer count as failed`);
     if (isServer(target))
       for (const part of parts) if (part.kind === 'host') this.#observer?.faultedHosts.add(part.name);
   }

@@ -44,7 +44,7 @@ export async function run(file: string | undefined, options: RunOptions): Promis
     const podFaults = client && new PodFaults(client, namespace, clock, outage.retry);
     const isDown = (pod: Pod): boolean => podFaults!.isDown(pod) || downNodes.isDown(pod);
     const probes =
-      plan.steadyState && (await createProbes(plan.steadyState, client!, namespace, isDown, outage.covers));
+      plan.steadyState && (await createProbes(plan.steadyState, client!, namespace, isDown, outage.excuses));
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => void stderr.line(line);
     const isOverNats = options.bus !== undefined;

@@ -10,18 +10,18 @@ import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 const refuse = () => Promise.reject(new Error('connection refused'));
 
 /** A check without tolerance, in a run that has just killed the gateway. */
-async function afterKill(sample: Sampler) {
+async function afterKill(sample: Sampler, mayHideHarm = false) {
   const clock = new ManualClock();
   const outage = new ApiOutage({ status: refuse, hosts: refuse }, clock);
   const violations: string[] = [];
-  const probe = { name: 'web', tolerateMs: 0, timeoutMs: 5_000, intervalMs: 500, isExcused: outage.covers };
+  const probe = { name: 'web', tolerateMs: 0, timeoutMs: 5_000, intervalMs: 500, isExcused: outage.excuses };
   const monitor = new SteadyStateMonitor(
     [{ ...probe, sample: async (isBefore) => (isBefore ? undefined : sample(false)) }],
     clock,
     { onChange() {}, onViolation: (why) => violations.push(why) },
   );
   await Promise.all([monitor.begin(1_000, new AbortController().signal), clock.advance(100)]);
-  outage.expectAfterKill('gateway');
+  outage.expectAfterKill('gateway', mayHideHarm);
   return { clock, violations };
 }
 
@@ -30,6 +30,12 @@ test('an API that a run has killed fails no check at first, but does if it stays
   await clock.advance(20_000);
   t.is(violations.length, 0);
   await clock.advance(20_000);
+  t.deepEqual(violations, ['"web" failed: connection refused']);
+});
+
+test("the API's outage is no excuse while it could hide a fault in the application", async (t) => {
+  const { clock, violations } = await afterKill(refuse, true);
+  await clock.advance(1_000);
   t.deepEqual(violations, ['"web" failed: connection refused']);
 });
 
