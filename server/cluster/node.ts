@@ -9,7 +9,8 @@ import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js
 import { resolveMachineOptions, type MachineChoice } from '../node/resolve-machine-options.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { NodeRegistrationFlags } from '../flags/node-registration-flags.js';
-import { isRuntimeChanged, persistMachine } from '../node/persisted-machine.js';
+import { prepareRuntime } from '../lifecycle/prepare-runtime.js';
+import { persistMachine } from '../node/persisted-machine.js';
 import { type MachineDependencies, nodeNamesOf, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
 import { ChaosServer } from '../process/chaos-server.js';
@@ -67,12 +68,7 @@ export function runNode(options: NodeOptions, surroundings?: NodeSurroundings, c
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
     if (options.kubeletPort && machineOptions.runtime === 'simulated')
       context.logger.warn({ node: name }, 'the kubelet port stays closed, because this node is simulated');
-    if (machineOptions.runtime !== 'simulated' && isRuntimeChanged(machineOptions, context.dataDirectory))
-      await (await import('../lifecycle/change-runtime.js')).changeRuntime(
-        machineOptions,
-        context.dataDirectory,
-        context.progress,
-      );
+    await prepareRuntime(machineOptions, context.dataDirectory, context.progress);
     // `troupe down` finds this agent by the ID and the run file.
     const network = resolveNetworkSwitch(
       context.dataDirectory,

@@ -39,11 +39,11 @@ export class ContainerNodeCleanup {
       );
     const layout = readLayout(dataDirectory);
     const original = findOriginal(dataDirectory, (layout ?? readContainerRecord(dataDirectory))?.directory);
+    // A copy cannot start, so the containers are not its own either.
     if (original !== undefined)
-      progress.print(`Left the volumes: they belong to ${displayPath(original)}, of which this directory is a copy.`);
-    // A copy of a distributed cluster cannot start, so the containers are not its own either.
-    if (original !== undefined && layout) return;
-    const deletesVolumes = purges && original === undefined;
+      return progress.print(
+        `Left the volumes: they belong to ${displayPath(original)}, of which this directory is a copy.`,
+      );
     const reason = await findEngineProblem(docker);
     if (reason !== undefined && mustAnswer)
       throw new Error(
@@ -53,9 +53,9 @@ export class ContainerNodeCleanup {
     if (layout) await this.#removeDistributed(clusterId, layout, purges);
     else
       await progress.step("Removing the node's container", () =>
-        removeContainerNode(docker, clusterId, deletesVolumes, progress),
+        removeContainerNode(docker, clusterId, purges, progress),
       );
-    progress.print(deletesVolumes ? describeKeptImages(layout) : describeKeptVolumes(clusterId, layout));
+    progress.print(purges ? describeKeptImages(layout) : describeKeptVolumes(clusterId, layout));
   }
 
   async #removeDistributed(clusterId: string, { nodes }: Layout, purges: boolean): Promise<void> {

@@ -7,6 +7,7 @@ import path from 'node:path';
 import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { AuthorizationMode } from '../auth/authorization.js';
 import type { MachineChoice } from './resolve-machine-options.js';
 import type { MachineOptions } from './machine.js';
@@ -59,6 +60,12 @@ export function isRuntimeChanged(machine: RuntimeChoice, dataDirectory: string):
   const before = persisted?.cri ?? (persisted?.docker && 'docker');
   if (machine.runtime === 'simulated' || before === undefined) return false;
   return before !== machine.runtime || isNetworkPluginChanged(machine, dataDirectory);
+}
+
+/** The Docker Engine that had the node's containers, if it now has another address. */
+export function formerEngineOf(docker: DockerAddress, dataDirectory: string): DockerAddress | undefined {
+  const before = readPersistedMachine(dataDirectory)?.docker;
+  return deepEqual(before, docker) ? undefined : before;
 }
 
 /** Call this once the cluster is running, so that a failed start changes nothing. */

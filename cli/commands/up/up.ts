@@ -13,7 +13,8 @@ import { assertStartable, createDataDirectory, hideFromGit } from '../../../serv
 import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
-import { isRuntimeChanged, persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
+import { prepareRuntime } from '../../../server/lifecycle/prepare-runtime.js';
+import { persistMachine, readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
@@ -28,7 +29,7 @@ import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../../../actors/scheduler/profiles/default-profile.js';
 import { removeRunFile, visibleCluster, writeRunFile } from '../../../server/process/run-file.js';
 import { parseServiceRangeFlag } from '../../../server/control-plane/service-ranges.js';
-import { assertNotRunningCopy } from './running-copy.js';
+import { assertNotContainerCopy, assertNotRunningCopy } from './running-copy.js';
 import { startClients } from './start-clients.js';
 import { assertFormIsKept, isDistributed } from './cluster-form.js';
 import { effectiveFlags } from './start-flags.js';
@@ -152,8 +153,8 @@ async function startInForeground(
   const resolved = await resolveMachineOptions(options, dataDirectory, progress);
   const machine = await locateNode(resolved, options, dataDirectory, progress);
   if (machine.runtime !== 'simulated') assertNotRunningCopy(dataDirectory);
-  if (machine.runtime !== 'simulated' && isRuntimeChanged(machine, dataDirectory))
-    await (await import('../../../server/lifecycle/change-runtime.js')).changeRuntime(machine, dataDirectory, progress);
+  if (machine.runtime === 'docker') assertNotContainerCopy(dataDirectory);
+  await prepareRuntime(machine, dataDirectory, progress);
   const apiPorts = apiPortsOf(api?.port, persisted?.apiPort);
   const dashboardPorts =
     options.dashboard === false

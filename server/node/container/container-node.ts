@@ -4,7 +4,6 @@
  * the engine's port publishing or file sharing.
  */
 import { realpathSync } from 'node:fs';
-import { findOriginal } from '../original-directory.js';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
@@ -54,9 +53,8 @@ export async function startContainerNode(
   options: ContainerNodeOptions,
   deps: MachineDependencies,
 ): Promise<Machine> {
-  const last = readContainerRecord(deps.dataDirectory);
-  const isNew = last === undefined;
-  const directory = findOriginal(deps.dataDirectory, last?.directory) ?? realpathSync(deps.dataDirectory);
+  const isNew = readContainerRecord(deps.dataDirectory) === undefined;
+  const directory = realpathSync(deps.dataDirectory);
   writeContainerRecord(deps.dataDirectory, { docker, edgePorts: options.choice.edgePorts, directory });
   const containers = new NodeContainers(docker, deps.clusterId, deps.clock);
   const node = new ContainerNode(containers, options, deps);
