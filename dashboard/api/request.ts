@@ -1,4 +1,5 @@
 /** Requests to the cluster's API. */
+import { parseExactly } from '../../schemas/json/slow-json.js';
 import { errorOfResponse } from './api-error.js';
 import { fetchWithRetry } from './fetch-with-retry.js';
 import { recoverSession, sessionToken } from './session.js';
@@ -38,6 +39,11 @@ async function requestRaw(path: string, options: RequestOptions = {}): Promise<R
 
 export async function request<T>(path: string, options?: RequestOptions): Promise<T> {
   return (await (await requestRaw(path, options)).json()) as T;
+}
+
+/** Keeps the digits of integers above 2^53, as an object that is edited needs. Slow for long responses. */
+export async function requestExactly<T>(path: string, options?: RequestOptions): Promise<T> {
+  return parseExactly(await requestText(path, options)) as T;
 }
 
 export async function requestText(path: string, options?: RequestOptions): Promise<string> {

@@ -107,9 +107,12 @@ function subscribeLines(options: SubscribeOptions<string>): () => void {
 }
 
 /** Streams JSON lines. Returns the function that unsubscribes. */
-export function subscribe<T>(options: SubscribeOptions<T>): () => void {
+export function subscribe<T>({
+  parse = JSON.parse,
+  ...options
+}: SubscribeOptions<T> & { readonly parse?: (line: string) => unknown }): () => void {
   const onData = (lines: string[]): void => {
-    const items = lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line) as T);
+    const items = lines.filter((line) => line.trim() !== '').map((line) => parse(line) as T);
     if (items.length > 0) options.onData(items);
   };
   return subscribeLines({ ...options, onData });

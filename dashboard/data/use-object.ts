@@ -1,7 +1,8 @@
 /** One object, kept current. */
+import { parseExactly } from '../../schemas/json/slow-json.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { ApiError } from '../api/api-error.js';
-import { request } from '../api/request.js';
+import { requestExactly } from '../api/request.js';
 import { type Live, toApiError, useLive } from './live.js';
 import { type Resource, resourcePath, typeOf } from './resource.js';
 import { type ListResponse, metadataType, type ObjectList, WatchedList } from './watched-list.js';
@@ -9,7 +10,7 @@ import { type ListResponse, metadataType, type ObjectList, WatchedList } from '.
 async function getAsList(path: string, accept: string | undefined, signal: AbortSignal): Promise<ListResponse> {
   try {
     // An old object's own resourceVersion may be too old to watch from.
-    return { metadata: {}, items: [await request<KubeObject>(path, { accept, signal })] };
+    return { metadata: {}, items: [await requestExactly<KubeObject>(path, { accept, signal })] };
   } catch (error) {
     if (toApiError(error).code === 404) return { metadata: {}, items: [] };
     throw error;
@@ -39,6 +40,7 @@ export function useObject<T = KubeObject>(
       fieldSelector: `metadata.name=${name!.replace(/[\\,=]/g, '\\$&')}`,
       limit: 1,
       metadataOnly,
+      parse: parseExactly,
       load: () => getAsList(path!, accept, signal),
     };
     void new WatchedList(list, { signal, publish, fail }).start();

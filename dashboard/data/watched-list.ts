@@ -17,6 +17,8 @@ export interface ListRequest {
   readonly fieldSelector?: string;
   readonly limit: number;
   readonly metadataOnly?: boolean;
+  /** Parses a watch event. */
+  readonly parse?: (line: string) => unknown;
   /** Replaces the list request, for a user who may only get the one object. */
   readonly load?: () => Promise<ListResponse>;
 }
@@ -77,10 +79,11 @@ export class WatchedList {
   }
 
   #watch(start: string | undefined): void {
-    const { path, labelSelector, fieldSelector, limit, metadataOnly } = this.list;
+    const { path, labelSelector, fieldSelector, limit, metadataOnly, parse } = this.list;
     let resourceVersion = start;
     let wasOpen = false;
     this.#unsubscribe = subscribe<WatchEvent>({
+      parse,
       path: () =>
         withQuery(path, { watch: true, allowWatchBookmarks: true, labelSelector, fieldSelector, resourceVersion }),
       accept: metadataOnly ? metadataType('PartialObjectMetadata') : undefined,

@@ -1,4 +1,5 @@
 /** Unsaved edits. They belong to the tab, survive a reload, and are removed at logout with the rest of its storage. */
+import { parseExactly } from '../../schemas/json/slow-json.js';
 import { session } from '../api/session.js';
 import type { Original } from './plan.js';
 
@@ -18,7 +19,7 @@ const isSecret = ({ text, original }: Draft): boolean =>
 
 export function loadDraft(id: string): Draft | undefined {
   return (
-    inMemory.get(id) ?? (JSON.parse(sessionStorage.getItem(storageKey(id)) ?? 'null') as Draft | null) ?? undefined
+    inMemory.get(id) ?? (parseExactly(sessionStorage.getItem(storageKey(id)) ?? 'null') as Draft | null) ?? undefined
   );
 }
 

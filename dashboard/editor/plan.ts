@@ -5,7 +5,7 @@ import { yamlText } from '../../schemas/openapi/yaml-text.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { FIELD_MANAGER } from '../actions/target.js';
 import { ApiError } from '../api/api-error.js';
-import { request, type RequestOptions, withQuery } from '../api/request.js';
+import { requestExactly, type RequestOptions, withQuery } from '../api/request.js';
 import { resourcePath } from '../data/resource.js';
 import type { Kind } from '../data/use-discovery.js';
 import { withoutLastApplied } from '../details/last-applied.js';
@@ -80,7 +80,7 @@ export async function write(
   options: RequestOptions,
 ): Promise<KubeObject> {
   const query = { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict', dryRun: dryRun ? 'All' : undefined };
-  return request<KubeObject>(withQuery(path, query), options).catch((error: unknown) => {
+  return requestExactly<KubeObject>(withQuery(path, query), options).catch((error: unknown) => {
     const problems = error instanceof ApiError && [400, 422].includes(error.code) ? problemsOf(error, manifest) : [];
     throw problems.length > 0 ? new ManifestError(problems) : error;
   });
@@ -121,7 +121,7 @@ export async function planEdit(
   const path = resourcePath(kind, kind.namespaced ? ref.namespace : undefined, ref.name);
 
   async function prepare(): Promise<Prepared> {
-    const latest = await request<KubeObject>(path);
+    const latest = await requestExactly<KubeObject>(path);
     const theirs = editable(kind, latest);
     const [base, mine, current] = [original.base, manifest.value, theirs].map(withAnnotations);
     const { merged, conflicts } = mergeThreeWay(base!, mine!, current!, choices);

@@ -14,13 +14,19 @@ const withDigits = (_key: unknown, value: unknown): unknown =>
 /** Strings that Go would read as numbers, but that the package would not quote. */
 const NUMBER_OF_GO = /^[-+]?0[box]/i;
 
+/** Go would take the tab for the indentation of a block. */
+const LEADING_TAB = /^[ \n]*\t/;
+
+const needsQuotes = (text: string): boolean =>
+  NUMBER_OF_GO.test(text) || LEADING_TAB.test(text) || printableText(text) !== text;
+
 /** Escapes unprintable characters. YAML 1.1 forbids some of them, and reads others as line breaks. */
 export function yamlText(value: unknown): string {
   const document = new Document(value, withDigits, { schema: 'yaml-1.1', aliasDuplicateObjects: false });
   visit(document, {
     Scalar(_key, node) {
       if (typeof node.value !== 'string') return;
-      if (NUMBER_OF_GO.test(node.value) || printableText(node.value) !== node.value) node.type = 'QUOTE_DOUBLE';
+      if (needsQuotes(node.value)) node.type = 'QUOTE_DOUBLE';
     },
   });
   return printableText(document.toString({ lineWidth: 0 }));

@@ -11,3 +11,11 @@ test('strings that Go would parse as numbers, or that contain line breaks, round
   t.true(yaml.includes('k7: "a\\u2028b"\n  k8: "a\\u0085b"\n'));
   t.true(yaml.endsWith('"0o7": 1\n'));
 });
+
+test('every short text of white space and letters round-trips', (t) => {
+  let texts = [''];
+  for (let length = 1; length <= 5; length++) {
+    texts = texts.flatMap((text) => [...' \t\nx'].map((character) => text + character));
+    for (const text of texts) t.deepEqual(parseYaml(Buffer.from(yamlText({ a: [{ text }] }))).value, { a: [{ text }] });
+  }
+});
