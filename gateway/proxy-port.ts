@@ -13,7 +13,7 @@ export type ProxyTarget = Destination & {
    * Mutual TLS settings. Without them the target's certificate is not verified: as in Kubernetes, pods may use
    * self-signed ones.
    */
-  readonly tls?: TlsIdentity & { readonly servername: string };
+  readonly tls?: TlsIdentity & { readonly servername: string; readonly host?: string };
   /** The host by which the target's redirects may refer to it, e.g. `10.1.2.3:8080`. */
   readonly host: string;
 };

@@ -96,7 +96,10 @@ export class HttpProxy implements RequestProxy {
       socket.once('close', free);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
       return target.isTls
-        ? tlsConnect({ socket, ...clientTlsOptions('', target.tls ?? { rejectUnauthorized: false }) })
+        ? tlsConnect({
+            socket,
+            ...clientTlsOptions(target.tls?.host ?? '', target.tls ?? { rejectUnauthorized: false }),
+          })
         : socket;
     } catch (error) {
       free();

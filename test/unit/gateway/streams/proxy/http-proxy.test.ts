@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import test from 'ava';
@@ -9,6 +10,7 @@ import type { ApiRequest } from '../../../../../gateway/api-request.js';
 import type { ProxyCall } from '../../../../../gateway/proxy-port.js';
 import { HttpProxy } from '../../../../../gateway/streams/proxy/http-proxy.js';
 import { StatusError } from '../../../../../schemas/errors.js';
+import { certificateFor } from '../../../../harness/cluster/ingress-proxy-fixture.js';
 import { FakeSink } from '../../../../harness/stage/gateway-fakes.js';
 
 const prefix = '/api/v1/namespaces/n/pods/p:8080/proxy';
@@ -159,4 +161,15 @@ test('a page whose rewritten links would take gigabytes passes unchanged', async
   const proxy = proxyTo((_request, response) => response.writeHead(200, { 'content-type': 'text/html' }).end(html));
   const long = `/api/v1/namespaces/n/services/web:${'0'.repeat(12_000)}80/proxy`;
   t.true((await said(proxy, { ...aCall('/'), prefix: long })).text === html);
+});
+
+test("a certificate is checked against the target's IP address", async (t) => {
+  const { chain, key } = certificateFor('localhost');
+  const server = createTlsServer({ cert: chain, key }, (_request, response) => response.end());
+  const bus = new MemoryBus();
+  bus.serveStreams(nodeStreamSubject('n1'), (_open, stream) => server.emit('connection', toDuplex(stream, 1)));
+  const secure = { ...target, isTls: true, tls: { ca: chain, host: '10.1.2.3', servername: '' } };
+  await t.throwsAsync(new HttpProxy(bus).pass({ ...aCall('/'), target: secure }), {
+    message: /IP: 10\.1\.2\.3 is not in/,
+  });
 });
