@@ -240,3 +240,22 @@ test('the retained claims of a StatefulSet that runs once are bound, and are not
     t.is(await kubectl.ok(`get pvc -l app=${name} -o name`), `persistentvolumeclaim/data-${name}-0\n`);
   }
 });
+
+test("a workload that mounts a StatefulSet's claim gets that of its site, even if it was created first", async (t) => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-my-db-0' } }];
+  await kubectl.apply(placement({ rollout: undefined }), workload('Deployment', 'dump', { volumes }));
+  await kubectl.ok('wait deployment/dump--a --for=create');
+  await kubectl.apply(
+    workload('StatefulSet', 'my-db', {}, {}, { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] }),
+  );
+  const claimOf = ({ spec: { volumes: own } }: Pod) => own![0]!.persistentVolumeClaim!.claimName;
+  const expected = SITES.map((site) => `${site} data-my-db--${site}-0`);
+  t.deepEqual(
+    await until(
+      () => placed('dump', claimOf),
+      (pods) => pods.join() === expected.join(),
+    ),
+    expected,
+  );
+});

@@ -36,7 +36,7 @@ export async function copyDependency(state: CopyState, client: ResourceClient): 
   const targets = members.map((member) => ({
     site: member.name,
     rendered: renderFor(renderer, member),
-    hasCopy: () => false,
+    nameInSite: (_: string, name: string) => name,
   }));
   // A site keeps the data of its claims, and what its remaining workloads may need.
   const isRemoved = ({ site }: Copy) =>

@@ -19,7 +19,7 @@ import type { RemovalPace } from '../removal-pace.js';
 import type { Scope } from '../scope.js';
 import type { Copy } from './copy-view.js';
 import { type CopyTarget, type CopyWriter, deleteCopy, stopCopy } from './copy-writer.js';
-import { type HasCopy, podSpecOf } from './site-copy.js';
+import { type NameInSite, podSpecOf } from './site-copy.js';
 import type { SiteViews } from './site-views.js';
 import { isMarked } from './config-marks.js';
 
@@ -72,12 +72,30 @@ export function asWorks(state: CopyState, adjust: (work: WorkItem) => WorkItem =
   return { source, scope, renderer, works, allWorks: [...works.values()] };
 }
 
+export function namesInSite(state: CopyState, member: Member, version: Rendered | undefined): NameInSite {
+  const hasCopy = hasCopyIn(state, member, version);
+  return (type, name) => {
+    const ofSet = type === CLAIM_TYPE ? claimOfCopiedSet(state, name, member.name) : undefined;
+    return ofSet ?? (hasCopy(type, name) ? copyNameOf(name, member.name) : name);
+  };
+}
+
+/** Returns `data-db--SITE-0` for `data-db-0`, if that is a claim of the StatefulSet `db` and not an object of its own. */
+function claimOfCopiedSet({ source, views }: CopyState, claim: string, site: string): string | undefined {
+  const [, stem, ordinal] = /^(.+)-(\d+)$/.exec(claim) ?? [];
+  if (stem === undefined || views.copied.get(CLAIM_TYPE)!.get(keyOf(source.namespace, claim))) return undefined;
+  const [set] = views.copied.get('statefulsets.apps')!.by('claimStems', keyOf(source.namespace, stem));
+  if (!set) return undefined;
+  const name = set.key.slice(set.namespace.length + 1);
+  return `${stem.slice(0, -name.length)}${copyNameOf(name, site)}-${ordinal}`;
+}
+
 /** An object that does not exist yet is expected to be an original, so that no pod starts with the wrong one. */
-export function hasCopyIn(
+function hasCopyIn(
   { source, views, kinds }: CopyState,
   { name: site, labels }: Member,
   version: Rendered | undefined,
-): HasCopy {
+): (type: string, name: string) => boolean {
   return (type, name) => {
     if (views.copied.get(type)!.get(keyOf(source.namespace, name))?.isShared) return false;
     if (type === CLAIM_TYPE) return true;

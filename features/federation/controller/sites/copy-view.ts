@@ -11,7 +11,14 @@ import {
   runsAsCopies,
 } from '../../../../schemas/federation/site-copies.js';
 import type { Manifest, MemberObject } from '../../../../schemas/federation/work.js';
-import { controllerOf, type Job, keyOf, type KubeObject, type ObjectKey } from '../../../../schemas/meta/object.js';
+import {
+  controllerOf,
+  type Job,
+  keyOf,
+  type KubeObject,
+  type ObjectKey,
+  type StatefulSet,
+} from '../../../../schemas/meta/object.js';
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
@@ -71,6 +78,8 @@ export interface CopiedTypeItem {
   readonly copy: Copy | undefined;
   /** For a site's workload that may still start pods, the IDs of the objects that they need. */
   readonly references: readonly string[] | undefined;
+  /** For a StatefulSet that has copies, the names of its claims without their ordinals. */
+  readonly claimStems: readonly string[] | undefined;
 }
 
 export const withoutOwners = (object: KubeObject): KubeObject => ({
@@ -122,6 +131,12 @@ function referencesOf(type: string, object: KubeObject): string[] | undefined {
     : referencesIn(metadata.namespace, spec);
 }
 
+function claimStemsOf(type: string, object: KubeObject): string[] | undefined {
+  if (!hasClaimTemplates(object) || !hasCopies(type, object)) return undefined;
+  const templates = (object as StatefulSet).spec.volumeClaimTemplates ?? [];
+  return templates.map(({ metadata }) => `${metadata?.name}-${object.metadata.name}`);
+}
+
 export function copyOf(type: string, object: KubeObject): Copy | undefined {
   const { name, namespace, uid, generation, labels, annotations, deletionTimestamp } = object.metadata;
   const [site, original, owner] = [labels?.[SITE_LABEL], annotations?.[COPY_OF_ANNOTATION], controllerOf(object)];
@@ -163,11 +178,13 @@ export function copiedTypeView(type: string): ViewSpec<CopiedTypeItem> {
       isShared: !hasCopies(type, object),
       copy: copyOf(type, object),
       references: referencesOf(type, object),
+      claimStems: claimStemsOf(type, object),
     }),
     indexes: {
       originals: (item) => (item.isShared ? [] : [item.namespace]),
       copies: ({ copy }) => (copy ? [copy.originalKey] : []),
       references: ({ references = [] }) => references,
+      claimStems: ({ namespace, claimStems = [] }) => claimStems.map((stem) => keyOf(namespace, stem)),
       deferred: ({ namespace, copy }) => (copy?.deferral ? [namespace, keyOf(namespace, copy.site)] : []),
       site: ({ namespace, copy }) => (copy && !copy.isAtRest ? [keyOf(namespace, copy.site)] : []),
     },

@@ -19,7 +19,7 @@ import { conditionIn } from '../status/member-progress.js';
 import { writeStatus } from '../status/write-status.js';
 import { rolloutStepOf, targetsOf } from '../workload-targets.js';
 import { cronJobStatusOf, jobStatusOf } from './batch-status.js';
-import { asWorks, type CopyState, hasCopyIn, isDeselected, isRemovable, writeCopies } from './copy-plan.js';
+import { asWorks, type CopyState, namesInSite, isDeselected, isRemovable, writeCopies } from './copy-plan.js';
 import type { CopyTarget } from './copy-writer.js';
 import { withConfigMarks, withoutMarks } from './config-marks.js';
 import { deferJob } from './defer-job.js';
@@ -138,7 +138,7 @@ function copyTargetOf(state: CopyState, member: Member, target: Target, latest: 
     scaledFrom: target.memberOwnsReplicas ? (target.replicas ?? copy?.scaledFrom) : undefined,
     approvedRevision: approved?.revision,
     selector: selectorText(state.scope.placements[0]!.spec.sites!),
-    hasCopy: hasCopyIn(state, member, rendered),
+    nameInSite: namesInSite(state, member, rendered),
   };
 }
 

@@ -17,7 +17,7 @@ import {
   SCALED_FROM_ANNOTATION,
   SELECTOR_ANNOTATION,
 } from './copy-view.js';
-import { findCopyError, type HasCopy, siteCopyOf, updatedCopyOf } from './site-copy.js';
+import { findCopyError, type NameInSite, siteCopyOf, updatedCopyOf } from './site-copy.js';
 
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 60_000;
@@ -32,7 +32,7 @@ export interface CopyTarget {
   readonly scaledFrom?: number | undefined;
   readonly approvedRevision?: string | undefined;
   readonly selector?: string;
-  readonly hasCopy: HasCopy;
+  readonly nameInSite: NameInSite;
 }
 
 interface Attempt {
@@ -69,7 +69,7 @@ export class CopyWriter {
   }
 
   /**
-   * Returns undefined if nothing is to be written now. `epoch` must change whenever a result of `hasCopy` may have.
+   * Returns undefined if nothing is to be written now. `epoch` must change whenever a result of `nameInSite` may have.
    * The write throws ConflictError if the copy has changed meanwhile.
    */
   plan(source: Source, target: CopyTarget, copy: Copy | undefined, epoch: number) {
@@ -110,12 +110,12 @@ export function wantedCopyOf(
   target: CopyTarget,
   { manifest, revision }: Rendered,
 ): KubeObject {
-  const { site, replicas, approvedRevision, selector, hasCopy } = target;
+  const { site, replicas, approvedRevision, selector, nameInSite } = target;
   const error = findCopyError(object, manifest, site);
   if (error) throw new StatusError(422, 'Invalid', error);
   let copy: KubeObject;
   try {
-    copy = siteCopyOf(type, manifest, site, hasCopy);
+    copy = siteCopyOf(type, manifest, site, nameInSite);
   } catch (cause) {
     if (!(cause instanceof TypeError)) throw cause;
     throw new StatusError(422, 'Invalid', 'an override removes a required field');

@@ -7,7 +7,7 @@ import { finishOf } from '../../../../actors/controllers/workloads/job/job-finis
 import { releaseHooksOf } from '../helm-hooks.js';
 import type { Member } from '../members.js';
 import type { Source } from '../objects/sources.js';
-import { type CopyState, hasCopyIn } from './copy-plan.js';
+import { type CopyState, namesInSite } from './copy-plan.js';
 import { DEFERRED_ANNOTATION, DEFERRED_LABEL, type Deferral } from './copy-view.js';
 import { deleteCopy, wantedCopyOf } from './copy-writer.js';
 
@@ -59,7 +59,7 @@ async function deferIn(state: CopyState, member: Member, deferral: Deferral, cli
   if ('error' in rendered) throw failure(rendered.error);
   if (!copy && views.deferredIn(keyOf(source.namespace, site)).length >= DEFERRED_MAX)
     throw failure(`it has ${DEFERRED_MAX} deferred Jobs; delete some, or deselect the site`);
-  const wanted = wantedCopyOf(source, { site, rendered, hasCopy: hasCopyIn(state, member, rendered) }, rendered);
+  const wanted = wantedCopyOf(source, { site, rendered, nameInSite: namesInSite(state, member, rendered) }, rendered);
   if (copy) await deleteCopy(client, source.type, copy);
   // While it is suspended, its deadline does not run.
   return client.create(source.type, deferred({ ...wanted, spec: { ...wanted['spec'], suspend: true } }));

@@ -9,8 +9,8 @@ import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { AUTOSCALER_TYPE } from '../hub-views.js';
 import { isMark } from './config-marks.js';
 
-/** Whether the site's pods use their own copy of a ConfigMap, Secret or claim. */
-export type HasCopy = (type: string, name: string) => boolean;
+/** The name of the ConfigMap, Secret or claim that the site's pods use in place of this one. */
+export type NameInSite = (type: string, name: string) => string;
 
 /** These name the original, or would make `kubectl apply --prune` delete the copy. */
 const ORIGINAL_LABELS = ['job-name', 'batch.kubernetes.io/job-name', 'applyset.kubernetes.io/part-of'];
@@ -37,10 +37,10 @@ function label(holder: { metadata?: Partial<ObjectMeta> }, site: string): void {
   holder.metadata = { ...holder.metadata, labels: { ...Object.fromEntries(kept), [SITE_LABEL]: site } };
 }
 
-function renameReferences(spec: PodSpec, site: string, hasCopy: HasCopy): void {
+function renameReferences(spec: PodSpec, nameInSite: NameInSite): void {
   const rename = <F extends string>(type: string, holder: { [_ in F]?: string } | undefined, field: F) => {
     const name = holder?.[field];
-    if (name && hasCopy(type, name)) holder![field] = copyNameOf(name, site);
+    if (name) holder![field] = nameInSite(type, name);
   };
   for (const { env = [], envFrom = [] } of [...spec.containers, ...(spec.initContainers ?? [])]) {
     for (const { configMapRef, secretRef } of envFrom) {
@@ -66,7 +66,7 @@ function renameReferences(spec: PodSpec, site: string, hasCopy: HasCopy): void {
 }
 
 /** The site is added to the selector, so that the copies do not compete for each other's pods. */
-function pinWorkload(type: string, copy: KubeObject, site: string, hasCopy: HasCopy): void {
+function pinWorkload(type: string, copy: KubeObject, site: string, nameInSite: NameInSite): void {
   if (type === 'cronjobs.batch') label(copy['spec'].jobTemplate, site);
   const spec = copy['spec'].jobTemplate?.spec ?? copy['spec'];
   const own = { [SITE_LABEL]: site };
@@ -74,11 +74,11 @@ function pinWorkload(type: string, copy: KubeObject, site: string, hasCopy: HasC
   else if (spec.selector) spec.selector.matchLabels = { ...spec.selector.matchLabels, ...own };
   label(spec.template, site);
   spec.template.spec.nodeSelector = { ...spec.template.spec.nodeSelector, ...own };
-  renameReferences(spec.template.spec, site, hasCopy);
+  renameReferences(spec.template.spec, nameInSite);
 }
 
 /** Throws a TypeError if an override has removed a required part of the object. */
-export function siteCopyOf(type: string, manifest: Manifest, site: string, hasCopy: HasCopy): KubeObject {
+export function siteCopyOf(type: string, manifest: Manifest, site: string, nameInSite: NameInSite): KubeObject {
   const copy = cloneJson(manifest) as KubeObject;
   const { name, annotations } = copy.metadata;
   label(copy, site);
@@ -86,7 +86,7 @@ export function siteCopyOf(type: string, manifest: Manifest, site: string, hasCo
   const unmarked = Object.entries(annotations ?? {}).filter(([annotation]) => !isMark(annotation));
   copy.metadata.annotations = { ...Object.fromEntries(unmarked), [COPY_OF_ANNOTATION]: name };
   if (type === AUTOSCALER_TYPE) copy['spec'].scaleTargetRef.name = copyNameOf(copy['spec'].scaleTargetRef.name, site);
-  else if (copy['spec'] && type !== CLAIM_TYPE) pinWorkload(type, copy, site, hasCopy);
+  else if (copy['spec'] && type !== CLAIM_TYPE) pinWorkload(type, copy, site, nameInSite);
   return copy;
 }
 

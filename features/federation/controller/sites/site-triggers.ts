@@ -159,6 +159,7 @@ export class SiteTriggers {
       for (const autoscaler of before && after ? [] : views.by('autoscalers', 'target', target))
         this.#enqueueBatched(idOf(AUTOSCALER_TYPE, autoscaler.key));
     }
+    if (!deepEqual(before?.claimStems, after?.claimStems)) this.#selectionChanged(namespace);
     // Pods refer to the copy of a missing object, and to the object itself if it turns out to be shared.
     const isReferenced = CONFIG_TYPES.includes(type) || type === CLAIM_TYPE;
     if (isReferenced && !copy && Boolean(before?.isShared) !== Boolean(after?.isShared))
