@@ -4,9 +4,10 @@
  */
 import { readApplied } from '../../../schemas/encoding/read-applied.js';
 import { AlreadyExistsError, ServiceUnavailableError } from '../../../schemas/errors.js';
-import { isFenced, NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
-import { HUB_NAMESPACE_ANNOTATION } from '../../../schemas/federation/work.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
+import { workNameOf } from '../../../schemas/federation/allocation.js';
+import { isFenced, NAME_LABEL, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
+import { HUB_NAMESPACE_ANNOTATION, type Work, WORK_TYPE } from '../../../schemas/federation/work.js';
+import { keyOf, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
 import type { ApiRequest } from '../../../gateway/api-request.js';
 import { Query } from '../../../gateway/query.js';
 import { decodeBody, mediaTypeOf } from '../../../gateway/request-body.js';
@@ -15,7 +16,7 @@ import { checkCreatePermission } from '../../../gateway/verbs/create-permission.
 import { writeOptionsOf } from '../../../gateway/verbs/write-options.js';
 import type { HubDependencies } from './federation-routes.js';
 import { findMember } from './find-member.js';
-import { queryMembers } from './query-members.js';
+import { type MemberAnswer, membersOf, queryMembers } from './query-members.js';
 
 const NAMES_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
 
@@ -25,11 +26,11 @@ export const isPodCreation = ({ request, path }: ResourceCall): boolean =>
   (request.method === 'POST' ||
     (request.method === 'PATCH' && mediaTypeOf(request) === 'application/apply-patch+yaml'));
 
-async function readMetadata(call: ResourceCall): Promise<Partial<KubeObject['metadata']>> {
-  if (call.request.method === 'POST') return decodeBody(call, call.definition, 'Ignore').metadata ?? {};
+async function readLeniently(call: ResourceCall): Promise<Partial<Pod>> {
+  if (call.request.method === 'POST') return decodeBody(call, call.definition, 'Ignore') as Partial<Pod>;
   const denial = await checkCreatePermission(call);
   if (denial) throw denial;
-  return readApplied(call.request.body ?? new Uint8Array(0), 'Ignore').object.metadata ?? {};
+  return readApplied(call.request.body ?? new Uint8Array(0), 'Ignore').object as Partial<Pod>;
 }
 
 /** Validates the fields as the request asks, because the member does not get the original body. */
@@ -52,20 +53,55 @@ export async function markedRequest(call: ResourceCall, { caches }: HubDependenc
   return { ...request, headers, body: Buffer.from(JSON.stringify({ ...pod, metadata })) };
 }
 
-/** The one that the pod's annotation names, or else that with the most pods, where a test finds the application. */
+/** The body of an apply has not been validated. */
+function claimsOf({ spec }: Partial<Pod>): string[] {
+  const volumes = Array.isArray(spec?.volumes) ? spec.volumes : [];
+  return volumes.map((volume) => volume?.persistentVolumeClaim?.claimName).filter((name) => typeof name === 'string');
+}
+
+/** The members in which the hub's claim is bound, for each such claim of the pod. Elsewhere it would get an empty volume. */
+async function findClaimHolders(
+  call: ResourceCall,
+  claims: readonly string[],
+  deps: HubDependencies,
+): Promise<string[][]> {
+  const namespace = call.path.namespace!;
+  const [members, works] = [await membersOf(namespace, deps), await deps.caches.forList(WORK_TYPE)];
+  const isBoundIn = (member: string, claim: string): boolean => {
+    const name = workNameOf('persistentvolumeclaims', keyOf(namespace, claim));
+    const work = works.get(keyOf(workNamespaceOf(member), name))?.object as Work | undefined;
+    return work?.status?.object?.status?.['phase'] === 'Bound';
+  };
+  const holders = claims.map((claim) => members.filter((member) => isBoundIn(member, claim)));
+  return holders.filter((names) => names.length > 0);
+}
+
+/**
+ * The one that the pod's annotation names. Otherwise one with the data of its claims, and of those that with the most
+ * pods, where a test finds the application.
+ */
 export async function memberForNewPod(call: ResourceCall, deps: HubDependencies): Promise<string> {
-  const { name, annotations } = await readMetadata(call);
+  const pod = await readLeniently(call);
+  const { name, annotations } = pod.metadata ?? {};
   const answers = await queryMembers({ ...call, query: new Query(''), warnings: [] }, undefined, NAMES_ONLY, deps);
-  const podsOf = (answer: (typeof answers)[number]) => (answer.body.items ?? []) as readonly KubeObject[];
+  const podsOf = (answer: MemberAnswer) => (answer.body.items ?? []) as readonly KubeObject[];
   if (name && answers.some((answer) => podsOf(answer).some(({ metadata }) => metadata.name === name)))
     throw new AlreadyExistsError({ group: '', resource: 'pods', name });
   const wanted = annotations?.[NAME_LABEL];
-  for (const { member } of answers.sort((a, b) => podsOf(b).length - podsOf(a).length)) {
-    const profile = (wanted ?? member) === member ? await findMember(deps, member) : undefined;
+  const claims = wanted === undefined ? claimsOf(pod) : [];
+  const holders = claims.length > 0 ? await findClaimHolders(call, claims, deps) : [];
+  const isEligible = (member: string): boolean =>
+    (wanted ?? member) === member && holders.every((names) => names.includes(member));
+  // A StatefulSet's claim has no Work, but ends in the name of its pod.
+  const hasSetPod = (answer: MemberAnswer): number =>
+    Number(podsOf(answer).some(({ metadata }) => claims.some((claim) => claim.endsWith(`-${metadata.name}`))));
+  for (const { member } of answers.sort((a, b) => hasSetPod(b) - hasSetPod(a) || podsOf(b).length - podsOf(a).length)) {
+    const profile = isEligible(member) ? await findMember(deps, member) : undefined;
     if (profile && !isFenced(profile)) return member;
   }
+  const needs = holders.length > 0 ? " and the data of the pod's claims" : '';
   const which = wanted === undefined ? 'no member' : `no member named ${JSON.stringify(wanted)}`;
   throw new ServiceUnavailableError(
-    `failed to create the pod: ${which} is reachable and has the namespace ${call.path.namespace}; check its Placement`,
+    `failed to create the pod: ${which} is reachable and has the namespace ${call.path.namespace}${needs}; check its Placement`,
   );
 }

@@ -6,6 +6,7 @@ import { sizeOf } from './allocation/shares.js';
 import type { Member } from './members.js';
 import { type ObjectState, renderFor } from './object-plan.js';
 import { type Rendered, type Renderer, RETAINING, retaining } from './objects/renderer.js';
+import { isMemberScaled } from './objects/sources.js';
 import { wasAutoscaled, type WorkItem } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
 import { quote } from './problems.js';
@@ -60,12 +61,19 @@ export function targetsOf(
       // The labels are those with which its overrides were admitted.
       const labels = scope.members.get(member.name)?.labels;
       const rendered = labels && versionFor({ ...member, labels });
-      const memberOwnsReplicas =
-        (isAutoscaled && replicas !== 0) || (mode !== 'Divide' && wasAutoscaled(work, replicas));
+      const memberOwnsReplicas = isAutoscaled
+        ? replicas !== 0 && !mustLeaveZero(work, isMemberScaled(source))
+        : mode !== 'Divide' && wasAutoscaled(work, replicas);
       const target = { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' };
       return [member.name, source.type === 'statefulsets.apps' ? sparingClaims(target, work, current) : target];
     }),
   );
+}
+
+/** An autoscaler does not scale up from zero, so the hub does. Only a member's own scaler may choose zero. */
+function mustLeaveZero(work: WorkItem | undefined, hasOwnScaler: boolean): boolean {
+  if (work?.replicas === 0) return true;
+  return work?.object?.replicas === 0 && !(hasOwnScaler && work.memberOwnsReplicas);
 }
 
 /**

@@ -18,6 +18,7 @@ import { conditionWith, type Finding, type Lookup, MINUTE, sentence, sinceOf, ti
 const DOWN_GRACE_MS = 2 * MINUTE;
 /** As a Deployment's default progress deadline. */
 const SHORT_GRACE_MS = 10 * MINUTE;
+const OVERRUN_GRACE_MS = 30 * MINUTE;
 const ADVICE = 'Check its pods and its members. `troupe problems` in a member names the cause.';
 
 /** Members serve the objects of a federated namespace, with others that the hub may lack. */
@@ -64,36 +65,42 @@ const unlessExplained =
 
 export function findUnstartedJob(object: KubeObject): Finding[] {
   const { spec, status = {} } = object as Job;
-  const hasHadPods = Boolean(status.active || status.succeeded || status.failed);
+  const hasRun = Boolean(status.ready || status.succeeded || status.failed);
   const hasEnded = status.completionTime ?? conditionWith(object, 'Failed', 'True');
-  if (hasHadPods || hasEnded || spec.suspend) return [];
-  return [
-    {
-      ...inMembers(object),
-      reason: 'CreateFailed',
-      alert: 'KubeJobNotCompleted',
-      sinceMs: timeOr(object, status.startTime),
-      graceMs: DOWN_GRACE_MS,
-      cause: 'No member reports a pod of the Job.',
-      unless: unlessExplained(object),
-    },
-  ];
+  if (hasRun || hasEnded || spec.suspend) return [];
+  const common = {
+    ...inMembers(object),
+    alert: 'KubeJobNotCompleted',
+    sinceMs: timeOr(object, status.startTime),
+    unless: unlessExplained(object),
+  };
+  if (status.active)
+    return [
+      { ...common, reason: 'NotReady', graceMs: SHORT_GRACE_MS, cause: 'No pod of the Job is ready in a member.' },
+    ];
+  return [{ ...common, reason: 'CreateFailed', graceMs: DOWN_GRACE_MS, cause: 'No member reports a pod of the Job.' }];
 }
 
-/** The Jobs exist only in members. The first run after the last success has failed if it is due and no longer active. */
+/**
+ * The Jobs exist only in members. The first run after the last success has failed if it is due and no longer active, or
+ * still active long after the next one was due.
+ */
 export function findFailingCronJob(object: KubeObject): Finding[] {
   const { spec, status: { lastSuccessfulTime, active = [] } = {} } = object as CronJob;
   const schedule = parseStoredSchedule(spec.schedule);
   if (spec.suspend || typeof schedule === 'string') return [];
   if (spec.timeZone !== undefined && findStoredTimeZoneError(spec.timeZone) !== undefined) return [];
   const dueMs = schedule.next(timeOr(object, lastSuccessfulTime), spec.timeZone);
-  if (dueMs === undefined || active.some(({ name }) => scheduledMsOf(name) <= dueMs)) return [];
+  if (dueMs === undefined) return [];
+  const isActive = active.some(({ name }) => scheduledMsOf(name) <= dueMs);
+  const sinceMs = isActive ? schedule.next(dueMs, spec.timeZone) : dueMs;
+  if (sinceMs === undefined) return [];
   return [
     {
       ...inMembers(object),
       reason: 'JobFailed',
-      sinceMs: dueMs,
-      graceMs: DOWN_GRACE_MS,
+      sinceMs,
+      graceMs: isActive ? OVERRUN_GRACE_MS : DOWN_GRACE_MS,
       cause: `No member reports a successful Job since the run that was due at ${formatTime(dueMs)}.`,
       unless: unlessExplained(object),
     },

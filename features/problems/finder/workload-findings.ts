@@ -116,7 +116,8 @@ export function findInAutoscaler(object: KubeObject): Finding[] {
     ];
   }
   const limited = conditionWith(object, 'ScalingLimited', 'True');
-  if (!spec || limited?.reason !== 'TooManyReplicas' || status?.desiredReplicas !== spec.maxReplicas) return [];
+  // A hub reports the sum of its members' replicas.
+  if (!spec || limited?.reason !== 'TooManyReplicas' || (status?.desiredReplicas ?? 0) < spec.maxReplicas) return [];
   if (spec.minReplicas === spec.maxReplicas) return [];
   const { kind, name } = spec.scaleTargetRef;
   const cause = `${kind} ${name} needs more replicas than the maximum of ${spec.maxReplicas}.`;

@@ -181,6 +181,51 @@ test("an autoscaler scales divided replicas at the hub, by the members' metrics"
   for (const { kubectl: k } of [eu, us]) t.is(await k.ok('get hpa -n shop -o name'), '');
 });
 
+test("a new pod goes to the member that has its claim's data", async (t) => {
+  const shop = hub.kubectl.in('shop');
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const podOf = (name: string, claimName: string, annotations = {}) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, annotations },
+    spec: templateOf(name, { volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }] }).spec,
+  });
+  for (const [name, member] of Object.entries({ eu, us })) {
+    await shop.apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec });
+    await shop.apply(podOf(`writer-${name}`, name, { 'troupe.dev/cluster': name }));
+    await shop.ok(`wait pvc/${name} --for=jsonpath={.status.phase}=Bound`);
+    await shop.apply(podOf(`reader-${name}`, name));
+    t.is(await member.kubectl.ok(`get pod reader-${name} -n shop -o name`), `pod/reader-${name}\n`);
+    await shop.ok(`delete pod writer-${name} reader-${name}`);
+  }
+});
+
+test('an autoscaled duplicate returns from zero replicas', async (t) => {
+  const [atHub, inMember] = [hub.kubectl.in('paused'), eu.kubectl.in('paused')];
+  const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
+  await atHub.apply(
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'paused', labels: { 'troupe.dev/federated': 'true' } } },
+    { ...placement, spec: { clusters: { matchLabels: { region: 'eu' } } } },
+    workload('Deployment', 'web'),
+    {
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
+      metadata: { name: 'web' },
+      spec: { scaleTargetRef, maxReplicas: 4 },
+    },
+  );
+  await atHub.ok('rollout status deployment/web');
+  for (const replicas of [0, 2]) {
+    await atHub.ok(`scale deployment/web --replicas ${replicas}`);
+    await inMember.ok(`wait deployment/web --for=jsonpath={.spec.replicas}=${replicas}`);
+  }
+  const autoscalers = await until(
+    () => inMember.ok('get hpa -o name'),
+    (names) => names !== '',
+  );
+  t.is(autoscalers, 'horizontalpodautoscaler.autoscaling/web\n');
+});
+
 test('helm uninstall removes the chart from the members, although it deletes the Placement too', async (t) => {
   await runHelm(helm!, hub.kubectl.in('shop'), ['uninstall', 'shop']);
   for (const { kubectl: k } of [eu, us])

@@ -86,7 +86,12 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a finished Job gets a new Work', WHOLE, 'return !hasFinished(', 'return true || !hasFinished('],
   ['a finished Job moves after a fence', WHOLE, 'if (hasFinished(', 'if (false && hasFinished('],
   ['an agent creates a finished Job again', `${HUB}objects/work-writes.js`, 'runOnce: true', 'runOnce: false'],
-  ['the hub resets autoscaled replicas', `${HUB}workload-targets.js`, 'isAutoscaled && replicas !== 0', 'false'],
+  [
+    'the hub resets autoscaled replicas',
+    `${HUB}workload-targets.js`,
+    'replicas !== 0 && !mustLeaveZero',
+    'false && !mustLeaveZero',
+  ],
   [
     'replicas of an earlier version count as updated',
     `${HUB}status/member-progress.js`,

@@ -38,7 +38,11 @@ export function objectStatusOf(
     case 'poddisruptionbudgets.policy':
       return { ...sums(statuses, BUDGET_COUNTS), observedGeneration };
     case AUTOSCALER_TYPE:
-      return { ...first, ...sums(statuses, ['currentReplicas', 'desiredReplicas']), observedGeneration };
+      return {
+        ...(statuses.find(hasScalingProblem) ?? first),
+        ...sums(statuses, ['currentReplicas', 'desiredReplicas']),
+        observedGeneration,
+      };
     default:
       // The hub's own controller writes the statuses of the Gateway API.
       if (!kind.custom || !kind.namespaced || kind.group === 'gateway.networking.k8s.io') return undefined;
@@ -46,6 +50,13 @@ export function objectStatusOf(
         ? customStatusOf(works, observedGeneration)
         : undefined;
   }
+}
+
+function hasScalingProblem({ conditions }: Status): boolean {
+  const isProblem = (one: unknown): boolean =>
+    isJsonObject(one) &&
+    (one['reason'] === 'TooManyReplicas' || (one['type'] !== 'ScalingLimited' && one['status'] === 'False'));
+  return Array.isArray(conditions) && conditions.some(isProblem);
 }
 
 function addressesOf(statuses: readonly Status[]): object {

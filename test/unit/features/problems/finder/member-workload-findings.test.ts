@@ -68,7 +68,7 @@ test('a federated CronJob is a problem once its first run after the last success
   const runAt = (minute: number) => ({ name: `web-${START_MS / MINUTE + minute}` });
   t.deepEqual(await check({}), ['JobFailed 12']);
   t.deepEqual(await check({ active: [runAt(20)] }), ['JobFailed 12']);
-  t.deepEqual(await check({ active: [runAt(10), runAt(20)] }), []);
+  t.deepEqual(await check({ active: [runAt(10), runAt(20)] }), ['JobFailed 50']);
   t.deepEqual(await check({ lastSuccessfulTime: formatTime(START_MS + 21 * MINUTE) }), ['JobFailed 32']);
   t.deepEqual(await check({}, { suspend: true }), []);
   t.deepEqual(await check({}, {}, 'sites'), []);
@@ -76,7 +76,8 @@ test('a federated CronJob is a problem once its first run after the last success
 
 test('a federated Job that gets no pod is a problem', async (t) => {
   t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {} }), ['CreateFailed 2']);
-  t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {}, status: { active: 1 } }), []);
+  t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {}, status: { active: 1 } }), ['NotReady 10']);
+  t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {}, status: { active: 1, ready: 1 } }), []);
   t.deepEqual(await problemsOf('jobs.batch', { metadata, spec: {} }, 'sites'), []);
 });
 
