@@ -15,6 +15,7 @@ import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
 import { sharedAddressProblems } from '../install/shared-addresses.js';
 import { ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
+import { forgetPodLeases } from '../recovery/forget-pod-leases.js';
 import { restoredEra } from './restored-era.js';
 import { type MachineSetupOptions, createInitialToken, buildFleetConfig, recordSettings } from '../install/init.js';
 import { emptyDirectory, MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
@@ -65,6 +66,7 @@ export async function restore(file: string, backup: Backup, options: RestoreOpti
   options.beforeStart?.(fleet.data);
   writeFleetDirectory(directory, metadata, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
+  await forgetPodLeases(directory);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   return formatNextSteps(metadata, directory, fleet, await createInitialToken(directory, fleet, ports));
 }

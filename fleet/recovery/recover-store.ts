@@ -33,6 +33,7 @@ import {
   type StoreSurvey,
 } from '../store/compare-copies.js';
 import { describeManualElection, electNewest, observeStore } from './elect-newest.js';
+import { forgetPodLeases } from './forget-pod-leases.js';
 import { surveyStore } from '../store/store-survey.js';
 import { toFleetSource } from '../store/etcd-members.js';
 
@@ -159,6 +160,7 @@ async function recoverAlone(
   await restartMachine(directory, progress, () =>
     becomeOnlyControlPlaneNode(withOwnAddress(fleet, { address }, interfaceOf(address)), directory),
   );
+  await forgetPodLeases(directory);
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
   const workers = address === localControlPlaneNode(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
   const virtualIp = fleet.apiAddress

@@ -1,0 +1,21 @@
+/** After the store has lost writes, a Node may name a pod lease that its agent has since been released from. */
+import { ClusterClient, MACHINE_CLIENT } from '../../client/cluster-client.js';
+import type { Node } from '../../schemas/meta/object.js';
+import { LEASE_SECONDS_ANNOTATION } from '../../schemas/sites/pod-lease.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+
+/** Until an agent confirms its lease again, which it does with its next renewal, its pods are not replaced. Idempotent. */
+export async function forgetPodLeases({ kubeconfig }: FleetDirectory): Promise<void> {
+  const client = await ClusterClient.connect({ kubeconfig }, MACHINE_CLIENT);
+  const body = { metadata: { annotations: { [LEASE_SECONDS_ANNOTATION]: null } } };
+  try {
+    const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+    for (const { metadata } of items.filter((node) => node.metadata.annotations?.[LEASE_SECONDS_ANNOTATION]))
+      await client.json('PATCH', `/api/v1/nodes/${metadata.name}`, {
+        body,
+        contentType: 'application/merge-patch+json',
+      });
+  } finally {
+    client.close();
+  }
+}
