@@ -22,6 +22,7 @@ import { isPluginExternal } from '../settings/plugin-change.js';
 import { snapshotFormatOf } from '../state/snapshot-format.js';
 import type { FleetFacts, JoinResult, JoinRequest, StandingRequest, WorkerUpdate } from './join-messages.js';
 import { workerSettings } from '../settings/join-settings.js';
+import { secondWaveOf } from '../settings/restart-waves.js';
 import { handleSettingsRequest, isFromControlPlane } from '../settings/settings-endpoint.js';
 import type { SettingsFollower } from '../settings/settings-follower.js';
 import { addEtcdMember } from '../store/etcd-members.js';
@@ -173,10 +174,13 @@ export class JoinServer {
     const { directory } = this.deps;
     const [facts, settings] = [this.#facts(), directory.readSettings()];
     const machines = new Map(directory.readMachines().map((machine) => [machine.name, machine]));
+    const secondWave = secondWaveOf([...machines.values()]);
     return (name) => {
       const machine = machines.get(name);
+      if (!machine) return undefined;
       const upgrade = this.deps.rollouts?.server?.offerFor(name);
-      return machine && { facts, settings: workerSettings(settings, facts.fleet, machine.settings), upgrade };
+      const own = workerSettings(settings, facts.fleet, machine.settings);
+      return { facts, settings: secondWave.has(name) ? { ...own, isSecondWave: true } : own, upgrade };
     };
   }
 

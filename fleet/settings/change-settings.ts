@@ -15,6 +15,7 @@ import { changeProblems, ENCRYPTION_FLAG } from './setting-changes.js';
 import { embedFiles } from './setting-files.js';
 import { fetchStatus, pushSettings } from './settings-client.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';
+import { SECOND_WAVE_MS } from './restart-waves.js';
 import { rollOut } from './settings-rollout.js';
 import { type NodeState, nodeStates } from './node-states.js';
 import { resolveSettingName, isNodeSetting, settingCatalog, type SettingOptions } from './setting-flags.js';
@@ -91,7 +92,9 @@ async function changeClusterSettings(
   for (const { name, status } of states)
     if (!status) progress.print(`${name} will apply the change when it is available again.`);
   if (changed.some(isNodeSetting))
-    progress.print(`Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`);
+    progress.print(
+      `Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s, or ${SECOND_WAVE_MS / 1000} s in a site. Pods keep running.`,
+    );
 }
 
 /**

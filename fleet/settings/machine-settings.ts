@@ -17,6 +17,7 @@ import { findPluginChangeProblems, PLUGIN_FLAG } from './plugin-change.js';
 import { changedFlags, pickSettings, withoutFiles } from './process-settings.js';
 import { changeProblems } from './setting-changes.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';
+import { SECOND_WAVE_MS } from './restart-waves.js';
 
 const conflictRetriesMax = 5;
 
@@ -61,7 +62,7 @@ export function changeMachineSettings(
     if (!isStored) throw new Error(`the record of ${name} was modified concurrently: run the command again`);
     const hasGateway = isExternal && (machine.address ?? machine.nonVoting) !== undefined;
     progress.print(
-      `Changed ${changed.join(', ')} of ${name}. Its ${hasGateway ? 'gateway and node agent restart' : 'node agent restarts'} within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
+      `Changed ${changed.join(', ')} of ${name}. Its ${hasGateway ? 'gateway and node agent restart' : 'node agent restarts'} within ${(machine.site ? SECOND_WAVE_MS : SETTINGS_POLL_MS) / 1000} s. Pods keep running.`,
     );
     // A machine that runs an earlier version would ignore it.
     const external = after.flags[EXTERNAL_ADDRESS_FLAG]?.at(-1) ?? machine.publicEndpoint?.externalAddress;

@@ -42,6 +42,7 @@ import { describeDamagedCa, findReissuable } from '../state/stored-pems.js';
 import { buildProcessSpecs, externalAddressIn } from './process-specs.js';
 import { adminKubeconfig } from './admin-kubeconfig.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
+import { waitForWave } from '../settings/restart-waves.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
 import { RolloutWatch } from '../rollout/rollout-watch.js';
 import type { WorkerUpgrader } from '../rollout/worker-upgrader.js';
@@ -133,7 +134,7 @@ export class FleetMachine {
     const settings = new SettingsFollower(
       directory,
       context,
-      () => this.#reconcile(),
+      () => this.#reconcileInWave(),
       this.#onOffer,
       this.#checkStanding,
     );
@@ -341,12 +342,17 @@ export class FleetMachine {
     }
   }
 
+  async #reconcileInWave(): Promise<void> {
+    await waitForWave(this.directory, this.context.clock);
+    await this.#reconcile();
+  }
+
   #followUpdates(settings: SettingsFollower): void {
     const stop = new AbortController();
     this.context.cleanups.push(() => stop.abort());
     const onFleetChange = () => {
       this.#fleet = this.directory.read();
-      this.#reconcile().catch(() => {}); // Already logged.
+      this.#reconcileInWave().catch(() => {}); // Already logged.
     };
     const onSettings = settings.acceptAsWorker.bind(settings);
     void followUpdates(

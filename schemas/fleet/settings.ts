@@ -23,6 +23,8 @@ export interface FleetSettings extends SettingValues {
   readonly era?: number | undefined;
   /** On a worker: the settings of its machine record, which it cannot read itself. */
   readonly machineFlags?: SettingFlags | undefined;
+  /** Set on the workers that restart their agents after the others of their site. */
+  readonly isSecondWave?: true | undefined;
 }
 
 export const SETTINGS_BYTES_MAX = 1024 * 1024;
