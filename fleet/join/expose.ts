@@ -16,6 +16,7 @@ import { fetchFleetFacts } from './join-client.js';
 import { describeReturn } from '../state/exclusion.js';
 
 const DEFAULT_PORT = 443;
+const INGRESS_PORTS = [80, 443];
 const APPLY_DEADLINE_MS = 30_000;
 const POLL_MS = 200;
 
@@ -48,7 +49,7 @@ export async function expose(options: ExposeOptions): Promise<string> {
     if (!stored) throw new Error(`${fleet.machine} was removed from the cluster: run ${describeReturn()}`);
     if (publicEndpoint && port !== own.publicEndpoint?.port) {
       const flags = { ...directory.readSettings().flags, ...stored.value.settings };
-      const [taken] = await findPortConflicts({ 'public endpoint': port });
+      const taken = await findTakenPort(port, own.address);
       const problem = findReservedPort(port, fleet, flags['--edge-ports']?.at(-1)) ?? taken;
       if (problem !== undefined) throw new Error(`cannot expose ${fleet.machine}: ${problem}`);
     }
@@ -75,11 +76,21 @@ function describeExternalAddress(machine: string, { address, reason }: DerivedAd
   return `It has no external IP, because ${reason}. If it is behind NAT, remote pods reach its pods only after \`${set}\`.\n`;
 }
 
+/** The ingress proxy has its default ports on an address for pods, and releases one when the endpoint needs it. */
+async function findTakenPort(port: number, ownAddress: string): Promise<string | undefined> {
+  const hosts = INGRESS_PORTS.includes(port) ? [ownAddress, '127.0.0.1'] : [undefined];
+  for (const host of hosts) {
+    const [taken] = await findPortConflicts({ 'public endpoint': port }, host);
+    if (taken !== undefined) return taken;
+  }
+  return undefined;
+}
+
 /** Finds ports that are free now but will be needed: Ingress listens only once one exists, and etcd with three nodes. */
 function findReservedPort(
   port: number,
   { machine, ports, storePort }: Fleet,
-  ingressPorts = '80,443',
+  ingressPorts = INGRESS_PORTS.join(),
 ): string | undefined {
   const leased = storePort === undefined ? [] : [storePort, storePort + 1];
   if ([...Object.values(ports), ports.keeper + 1, ...leased].includes(port))
@@ -96,6 +107,6 @@ async function waitUntilApplied(directory: FleetDirectory, wanted: PublicEndpoin
     if (facts && deepEqual(localControlPlaneNode(facts.fleet)?.publicEndpoint, wanted)) return;
   }
   throw new Error(
-    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read its log (journalctl -u troupe-machine)`,
+    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read in its log whether the port is free (journalctl -u troupe-machine)`,
   );
 }

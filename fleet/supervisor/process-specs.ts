@@ -17,6 +17,7 @@ import { CONTROL_PLANE_LABEL } from '../../schemas/kinds/core/node-labels.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
 import { etcdEnvironment } from '../../server/dependencies/dependency-table.js';
 import { FLEET_POINTER_FILE } from '../../server/process/machine-directories.js';
+import { PUBLIC_PORT_VARIABLE } from '../../schemas/fleet/public-endpoint.js';
 import { OOM_SCORES } from '../../server/process/oom-scores.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
@@ -79,8 +80,14 @@ export function buildProcessSpecs(
     })),
     ...hostProcesses(fleet).map(hostSpec),
     ...(servesApi(fleet) ? [{ ...troupe('gateway', [...api, ...years]), virtualIp }] : []),
-    troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
+    withPublicPort(troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]), fleet),
   ];
+}
+
+function withPublicPort(agent: ProcessSpec, fleet: Fleet): ProcessSpec {
+  const port = localControlPlaneNode(fleet)?.publicEndpoint?.port;
+  if (port === undefined) return agent;
+  return { ...agent, environment: { ...agent.environment, [PUBLIC_PORT_VARIABLE]: String(port) } };
 }
 
 /** The servers of a voting control-plane node. */

@@ -290,7 +290,7 @@ export class IngressProxyReconciler {
     table: RoutingTable,
     driver: ProxyDriver,
   ): Promise<ProxyNodeContext & { readonly taken: ReadonlySet<string> }> {
-    const { directory, addresses, ports, clock, makeCertificate } = this.deps;
+    const { directory, addresses, ports, reservedPort, clock, makeCertificate } = this.deps;
     const podsAddress = this.#podsAddress;
     const own = await driver.listenAddresses();
     const isFree = (address: string) => !own.has(address);
@@ -298,7 +298,7 @@ export class IngressProxyReconciler {
       table.listeners.flatMap((listener) => listenAddressesOf(listener, this.deps)).filter(isFree),
     );
     const forPods = table.listeners.flatMap((listener) =>
-      podListenAddressesOf(listener, { addresses, ports, podsAddress }),
+      podListenAddressesOf(listener, { addresses, ports, podsAddress, reservedPort }),
     );
     // These do not affect external clients.
     const takenFromPods = await findUnavailableAddresses(forPods.filter(isFree));
@@ -312,6 +312,7 @@ export class IngressProxyReconciler {
       addresses,
       podsAddress,
       ports,
+      reservedPort,
       taken: new Set([...taken, ...takenFromPods].map(({ place }) => place)),
       ownCertificate: this.#ownCertificate,
       user: ownUser(),

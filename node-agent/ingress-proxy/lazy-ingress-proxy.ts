@@ -31,6 +31,8 @@ export interface IngressProxyDependencies {
   readonly reachedAt: readonly string[];
   /** Replacements for ports 80 and 443. */
   readonly ports?: Readonly<Record<number, number>> | undefined;
+  /** A port that the machine needs on all its addresses. */
+  readonly reservedPort?: number | undefined;
   readonly settings?: ProxySettings | undefined;
   /** Returns HAProxy's path, or why it is unavailable. May prompt on the terminal to install it. */
   readonly executable: () => Promise<{ readonly path: string } | { readonly reason: string }>;

@@ -27,3 +27,6 @@ export function isPublicEndpoint(endpoint: PublicEndpoint | null): boolean {
   if (external !== undefined && (typeof external !== 'string' || findExternalAddressProblem(external))) return false;
   return endpoint.address === undefined || (typeof endpoint.address === 'string' && isPublicAddress(endpoint.address));
 }
+
+/** Tells the node agent the endpoint's port. A listener on any one address would keep the endpoint from binding it. */
+export const PUBLIC_PORT_VARIABLE = 'TROUPE_PUBLIC_PORT';

@@ -15,6 +15,7 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags, proxySettingsOf } from '../flags/ingress-proxy-flags.js';
+import { PUBLIC_PORT_VARIABLE } from '../../schemas/fleet/public-endpoint.js';
 import type { MachineDependencies } from './machine.js';
 import { furtherOwnAddress, machineAddress } from '../process/machine-address.js';
 import { tryReadJson } from '../../runtime/process/try-read.js';
@@ -61,6 +62,7 @@ export function openIngressProxy(
       directory,
       ...proxyAddressesOf(deps),
       ports: http && https ? { 80: http, 443: https } : undefined,
+      reservedPort: Number(process.env[PUBLIC_PORT_VARIABLE]) || undefined,
       settings: proxySettingsOf(flags),
       onListening,
       requestLog: requestLogIn(dataDirectory, clock),

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { compileTable } from '../../../../node-agent/ingress-proxy/haproxy/compile-table.js';
+import { compileTable, podListenAddressesOf } from '../../../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import { BackendNames } from '../../../../node-agent/ingress-proxy/haproxy/backend-names.js';
 import { withUpdatedEndpoints } from '../../../../node-agent/ingress-proxy/haproxy/endpoint-updates.js';
 import { runtimeChange } from '../../../../node-agent/ingress-proxy/haproxy/proxy-changes.js';
@@ -157,4 +157,11 @@ test('a client certificate for backends is included in the check even if it is a
   const pools = Object.entries(table.pools).map(([id, pool]) => [id, { ...pool, protocol: 'https', trust }]);
   const files = compileTable({ ...table, pools: Object.fromEntries(pools) }, place);
   t.true(trialTexts(textsOf(files), files, files).has(`${certificate}.pem`));
+});
+
+test("the port of the machine's public endpoint is not opened for pods", (t) => {
+  const node = { addresses: ['10.0.0.1'], podsAddress: '10.244.0.1', ports: { 443: 8443 } };
+  const listener = { port: 443 } as RoutingTable['listeners'][number];
+  t.deepEqual(podListenAddressesOf(listener, node), ['10.244.0.1:8443', '10.244.0.1:443']);
+  t.deepEqual(podListenAddressesOf(listener, { ...node, reservedPort: 443 }), ['10.244.0.1:8443']);
 });
