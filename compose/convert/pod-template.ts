@@ -11,6 +11,7 @@ import { type Placement, type PlannedService, schedulingOf } from './placement.j
 import { podNetworkOf } from './pod-network.js';
 import { convertLabels, metadataOf, nonEmpty } from './scope.js';
 import { podSecurityOf } from './security.js';
+import { warnOfBackupLabels } from './backup-labels.js';
 import { BACKUP_COMMAND, WORKLOAD_SETTINGS } from '../../schemas/backups/volume-backup.js';
 
 /** Changes with the pod's variables and files, and so replaces the pod. */
@@ -28,9 +29,10 @@ function contentHash(objects: readonly Manifest[]): Record<string, string> {
 
 /** `secrets` hold the containers' variables. */
 export function podTemplateOf(
-  { scope, mounts, ports }: PlannedService,
+  planned: PlannedService,
   placement: Placement,
 ): { template: PodTemplateSpec; secrets: Manifest[] } {
+  const { scope, mounts, ports } = planned;
   const { project, service, at } = scope;
   const volumes = podVolumesOf(mounts, placement.anchor);
   const main = mainContainer(scope, volumes, ports);
@@ -38,6 +40,7 @@ export function podTemplateOf(
   const all = [main, ...steps];
   const secrets = all.flatMap(({ secret }) => secret ?? []);
 
+  warnOfBackupLabels(planned);
   const labels = convertLabels(scope, service.labels, at('labels'), SETTINGS);
   const annotations = convertLabels(scope, service.annotations, at('annotations'), SETTINGS);
   const metadata = metadataOf(scope, {

@@ -22,6 +22,7 @@ export const WARNINGS = {
   extension: 'ignored; domains are read from the key x-troupe of a service',
   traefik: "Traefik's labels have no effect; %s, which publishes all paths without any middleware",
   label: 'ignored, because Kubernetes does not accept this key or Troupe reserves it',
+  'backup-label': 'backups ignore this, because %s',
   'unsafe-sysctl': 'the pod starts only on a node whose --allowed-unsafe-sysctls includes %s',
   'not-applicable': 'ignored, because the service %s',
   'second-port': 'a pod can publish container port %s only once, so this entry uses a LoadBalancer Service',

@@ -57,8 +57,11 @@ function isValidFor(host: string, secret: KubeObject | undefined, nowMs: number)
 function judgeCertificate(host: string, name: string, { secrets, issuance, nowMs }: DomainFacts): Verdict {
   const isNamed = ({ metadata }: KubeObject): boolean => metadata.name === name;
   const isValid = isValidFor(host, secrets.find(isNamed), nowMs);
-  if (typeof issuance === 'string')
-    return isValid ? { phase: 'ready', notes: [] } : { phase: 'blocked', notes: NO_ISSUANCE[issuance] };
+  if (typeof issuance === 'string') {
+    if (isValid) return { phase: 'ready', notes: [] };
+    const wrong = [`The certificate in the Secret ${name} has expired, or is not for ${host}. Replace it.`];
+    return { phase: 'blocked', notes: secrets.some(isNamed) ? wrong : NO_ISSUANCE[issuance] };
+  }
   const ofKind = (wanted: string) => issuance.filter(({ kind }) => kind === wanted);
   const [failure] = ofKind('Certificate').filter(isNamed).map(explainFailedAttempt);
   const requests = ofKind('CertificateRequest').filter((request) => controllerOf(request)?.name === name);

@@ -66,7 +66,7 @@ export async function restore(file: string, backup: Backup, options: RestoreOpti
   options.beforeStart?.(fleet.data);
   writeFleetDirectory(directory, metadata, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
-  await forgetPodLeases(directory);
+  await forgetPodLeases(directory, progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   return formatNextSteps(metadata, directory, fleet, await createInitialToken(directory, fleet, ports));
 }

@@ -160,7 +160,7 @@ async function recoverAlone(
   await restartMachine(directory, progress, () =>
     becomeOnlyControlPlaneNode(withOwnAddress(fleet, { address }, interfaceOf(address)), directory),
   );
-  await forgetPodLeases(directory);
+  await forgetPodLeases(directory, progress);
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
   const workers = address === localControlPlaneNode(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
   const virtualIp = fleet.apiAddress

@@ -77,6 +77,7 @@ export class FleetMachine {
   /** Serializes changes to the set of processes. */
   #queue: Promise<void> = Promise.resolve();
   #isStopping = false;
+  #centralChanges = 0;
   #isExcluded = false;
   #isDrained = false;
   /** A copy of a running control-plane node starts only its agent, whose refusal reports it. */
@@ -343,8 +344,10 @@ export class FleetMachine {
   }
 
   async #reconcileInWave(): Promise<void> {
+    const change = ++this.#centralChanges;
     await waitForWave(this.directory, this.context.clock);
-    await this.#reconcile();
+    // Otherwise the first wave is restarting again, and the later change applies this one too.
+    if (change === this.#centralChanges) await this.#reconcile();
   }
 
   #followUpdates(settings: SettingsFollower): void {

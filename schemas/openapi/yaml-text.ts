@@ -14,11 +14,11 @@ const withDigits = (_key: unknown, value: unknown): unknown =>
 /** Strings that Go would read as numbers, but that the package would not quote. */
 const NUMBER_OF_GO = /^[-+]?0[box]/i;
 
-/** Go would take the tab for the indentation of a block. */
-const LEADING_TAB = /^[ \n]*\t/;
+/** In a block, Go would take a leading tab, or a text of only spaces, for indentation. */
+const LIKE_INDENTATION = /^[ \n]*\t|^[ \n]+$/;
 
 const needsQuotes = (text: string): boolean =>
-  NUMBER_OF_GO.test(text) || LEADING_TAB.test(text) || printableText(text) !== text;
+  NUMBER_OF_GO.test(text) || LIKE_INDENTATION.test(text) || printableText(text) !== text;
 
 /** Escapes unprintable characters. YAML 1.1 forbids some of them, and reads others as line breaks. */
 export function yamlText(value: unknown): string {

@@ -2,9 +2,12 @@
 import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Engine } from '../../node-agent/containers/docker/engine.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { readContainerRecord } from '../node/container/container-record.js';
+import { nodeIdOf, readLayout } from '../distributed/layout.js';
+import { knownClusterId } from '../node/cluster-id.js';
+import { nodeContainerName, readContainerRecord } from '../node/container/container-record.js';
 import { findEngineProblem } from '../node/runtimes/docker-engine.js';
-import { assertRuntimeCanChange } from './change-runtime.js';
+import type { Progress } from '../process/progress.js';
+import { leaveRuntime } from './change-runtime.js';
 
 /** Podman reports no stable ID, so its storage identifies it. */
 async function identify(docker: DockerAddress): Promise<string> {
@@ -13,17 +16,36 @@ async function identify(docker: DockerAddress): Promise<string> {
   return [(await engine.isPodman()) ? info.Name : info.ID, info.DockerRootDir].join();
 }
 
-/** Throws a one-line Error. A former engine that does not respond runs nothing, as far as anyone can tell. */
-export async function assertEngineCanChange(
+/** The engine's volumes that hold the nodes' data. Empty if the node runs on this machine. */
+function nodeVolumesOf(dataDirectory: string): string[] {
+  const [clusterId = '', layout] = [knownClusterId(dataDirectory), readLayout(dataDirectory)];
+  if (layout) return layout.nodes.map(({ name }) => nodeContainerName(nodeIdOf(clusterId, name)));
+  return readContainerRecord(dataDirectory) ? [nodeContainerName(clusterId)] : [];
+}
+
+async function hasAnyVolume(docker: DockerAddress, names: readonly string[]): Promise<boolean> {
+  const engine = new Engine(docker, new SystemClock());
+  const found = await Promise.all(names.map((name) => engine.find((api) => api.getVolume(name).inspect())));
+  return found.some(Boolean);
+}
+
+/** Throws a one-line Error, without any change, if the new engine lacks the nodes' volumes or the former one runs pods. */
+export async function changeEngine(
   from: DockerAddress,
   to: DockerAddress,
   dataDirectory: string,
+  progress: Progress,
 ): Promise<void> {
-  if ((await findEngineProblem(from)) !== undefined || (await identify(from)) === (await identify(to))) return;
   const keep = `To keep the engine at ${dockerHostOf(from)}, unset DOCKER_HOST and DOCKER_CONTEXT`;
-  if (readContainerRecord(dataDirectory))
-    throw new Error(`cannot change to the engine at ${dockerHostOf(to)}, which lacks the node's volumes. ${keep}`);
-  await assertRuntimeCanChange(dataDirectory).catch(({ message }: Error) => {
+  const volumes = nodeVolumesOf(dataDirectory);
+  if (volumes.length > 0) {
+    if (await hasAnyVolume(to, volumes)) return;
+    throw new Error(`the engine at ${dockerHostOf(to)} lacks this cluster's volumes. ${keep}`);
+  }
+  if ((await findEngineProblem(from)) !== undefined)
+    return progress.print(`The engine at ${dockerHostOf(from)} does not respond; existing containers are left there.`);
+  if ((await identify(from)) === (await identify(to))) return;
+  await leaveRuntime(dataDirectory, 'Docker Engine', progress).catch(({ message }: Error) => {
     throw new Error(`${message}. ${keep}`);
   });
 }

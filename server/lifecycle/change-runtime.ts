@@ -12,6 +12,8 @@ import type { Progress } from '../process/progress.js';
 import { shortList, terminatePods } from './pod-shutdown.js';
 import { openRuntimeCleanup, type RuntimeCleanup } from './runtime-cleanup.js';
 
+type Change = 'container runtime' | 'network plug-in' | 'Docker Engine';
+
 /** Throws if pods run that `kubectl drain` would have evicted, which are all but those of DaemonSets and deleted ones. */
 async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string, what: string): Promise<void> {
   const state = await new FileAgentState(path.join(dataDirectory, 'agent.json')).load();
@@ -38,7 +40,7 @@ async function assertDrained(runtime: RuntimeCleanup, dataDirectory: string, wha
 /** Runs `work` if the node's runtime answers and the node is drained. Returns why the runtime does not answer. */
 async function withDrainedRuntime(
   dataDirectory: string,
-  what: 'container runtime' | 'network plug-in',
+  what: Change,
   work: (runtime: RuntimeCleanup) => Promise<void>,
 ): Promise<string | undefined> {
   const clusterId = knownClusterId(dataDirectory);
@@ -60,6 +62,16 @@ export async function assertRuntimeCanChange(dataDirectory: string): Promise<voi
   await withDrainedRuntime(dataDirectory, 'container runtime', async () => {});
 }
 
+/** Removes the remaining pods of a drained node. Returns why its runtime does not answer. */
+export function leaveRuntime(dataDirectory: string, what: Change, progress: Progress): Promise<string | undefined> {
+  return withDrainedRuntime(dataDirectory, what, async (runtime) => {
+    await terminatePods({ runtime, progress, dataDirectory, ownsArchive: false });
+    await progress.step(`Removing the node's containers from ${runtime.title}`, () =>
+      runtime.removeAll((line) => progress.print(line)),
+    );
+  });
+}
+
 /** Call this before the agent starts. Throws a one-line Error, without any change, if the node is not drained. */
 export async function changeRuntime(
   machine: RealMachineOptions,
@@ -73,12 +85,7 @@ export async function changeRuntime(
   const isSameRuntime = readPersistedMachine(dataDirectory)?.cri === machine.runtime;
   const isOtherPlugin = isNetworkPluginChanged(machine, dataDirectory);
   const what = isSameRuntime ? 'network plug-in' : 'container runtime';
-  const problem = await withDrainedRuntime(dataDirectory, what, async (runtime) => {
-    await terminatePods({ runtime, progress, dataDirectory, ownsArchive: false });
-    await progress.step(`Removing the node's containers from ${runtime.title}`, () =>
-      runtime.removeAll((line) => progress.print(line)),
-    );
-  });
+  const problem = await leaveRuntime(dataDirectory, what, progress);
   if (problem !== undefined && isSameRuntime) throw new Error(`cannot change the network plug-in: ${problem}`);
   if (problem !== undefined) progress.print(`Left the node's containers in its former runtime: ${problem}.`);
   if (isOtherPlugin) await resetNetworkOf(dataDirectory, knownClusterId(dataDirectory));

@@ -12,7 +12,12 @@ export async function prepareRuntime(
   if (machine.runtime === 'simulated') return;
   if (isRuntimeChanged(machine, dataDirectory))
     return (await import('./change-runtime.js')).changeRuntime(machine, dataDirectory, progress);
+  await prepareEngine(machine, dataDirectory, progress);
+}
+
+/** The part of `prepareRuntime` for another Docker Engine. */
+export async function prepareEngine(machine: MachineOptions, dataDirectory: string, progress: Progress): Promise<void> {
   if (machine.runtime !== 'docker') return;
   const former = formerEngineOf(machine.docker, dataDirectory);
-  if (former) await (await import('./change-engine.js')).assertEngineCanChange(former, machine.docker, dataDirectory);
+  if (former) await (await import('./change-engine.js')).changeEngine(former, machine.docker, dataDirectory, progress);
 }

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { startProgram } from '../../../runtime/programs/start-program.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { takeDown } from '../../../server/lifecycle/down.js';
+import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { readLastStart } from '../../../server/process/last-start.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -94,8 +95,9 @@ async function restartDetached(data: string, typed: SettingFlags, cwd: string, p
   await takeDown({ data, purge: false, keepPods: true, yes: false }, progress);
   if (Object.keys(flags).length > 0) progress.print(`Starting again with ${describeFlags(flags)}`);
   const args = [...process.execArgv, process.argv[1]!, 'up', '--detach', '--data', data, ...toArguments(flags)];
-  // Printed paths must work in the user's directory.
-  const env = { INIT_CWD: process.cwd(), ...process.env };
+  // Printed paths must work in the user's directory, and this shell may select another engine.
+  const ownEngine = readPersistedMachine(data)?.docker && { DOCKER_HOST: undefined, DOCKER_CONTEXT: undefined };
+  const env = { INIT_CWD: process.cwd(), ...process.env, ...ownEngine };
   const child = startProgram(process.execPath, args, { cwd, env, stdio: ['inherit', 'inherit', 'inherit'] });
   const [code] = await once(child, 'exit');
   if (code !== 0) throw new Error('the cluster did not start, for the reason above');

@@ -27,6 +27,7 @@ import { isStopping, onStopSignal } from '../../../server/process/stop-signals.j
 import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
 import { defaultEdgePorts } from './node-location.js';
+import { prepareEngine } from '../../../server/lifecycle/prepare-runtime.js';
 import { assertNotDistributedCopy } from './running-copy.js';
 import { startClients } from './start-clients.js';
 import { effectiveFlags } from './start-flags.js';
@@ -47,6 +48,7 @@ export async function upDistributed(settings: StartSettings, dataDirectory: stri
   assertNotDistributedCopy(dataDirectory);
   const isNew = readLayout(dataDirectory) === undefined;
   const machine = await resolveMachineOptions({ ...options, nodes: undefined }, dataDirectory, progress);
+  await prepareEngine(machine, dataDirectory, progress);
   const ports = processPorts(fileLogger(path.join(dataDirectory, 'troupe.log')), progress);
   const plan = await planCluster(requestOf(settings, machine, dataDirectory), ports.random, progress);
   const cluster = new DistributedCluster(plan, ports);

@@ -191,7 +191,7 @@ export function findInSecret(object: KubeObject): Finding[] {
 }
 
 /** Controllers such as cert-manager create the Secret before its certificate. */
-function parseCertificate(base64: string): X509Certificate | undefined {
+export function parseCertificate(base64: string): X509Certificate | undefined {
   try {
     return new X509Certificate(Buffer.from(base64, 'base64'));
   } catch {

@@ -3,8 +3,9 @@ import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import type { IIngressBackend } from '../../../schemas/api/networking-v1.js';
 import { type HostClaim, hostClaimOf, ingressSpecOf, takesHostOf } from '../../../schemas/domains/host-claims.js';
 import { CLUSTER_ISSUER, ENABLE_ADVICE } from '../../../schemas/domains/issuance.js';
-import { type KubeObject, keyOf, type Service } from '../../../schemas/meta/object.js';
+import { type KubeObject, keyOf, type Secret, type Service } from '../../../schemas/meta/object.js';
 import { stackOf } from '../../../schemas/stacks/stack-labels.js';
+import { parseCertificate } from './cluster-findings.js';
 import { type Finding, SECOND, timeOr } from './finding.js';
 import { isForMembers } from './member-workload-findings.js';
 
@@ -57,6 +58,22 @@ function findUnrequestedCertificate(ingress: KubeObject, secretName: string): Fi
   };
 }
 
+/** Only for stacks, because the clients of another Ingress may pin its certificate. */
+function findWrongCertificate(ingress: KubeObject, secretName: string, host: string): Finding {
+  return {
+    reason: 'CertificateNotIssued',
+    sinceMs: timeOr(ingress),
+    graceMs: GRACE_MS,
+    cause: `The certificate in the Secret ${secretName} is not for ${host}.`,
+    advice: 'Replace the Secret with a certificate for that name.',
+    async unless(lookup) {
+      const secret = (await lookup('secrets', keyOf(ingress.metadata.namespace, secretName))) as Secret | undefined;
+      const certificate = parseCertificate(secret?.data?.['tls.crt'] ?? '');
+      return !certificate || certificate.checkHost(host) !== undefined;
+    },
+  };
+}
+
 const claims = new WeakMap<CacheEntry, HostClaim>();
 
 function claimOf(entry: CacheEntry): HostClaim {
@@ -88,6 +105,9 @@ export function findInIngress(ingress: KubeObject): Finding[] {
   return [
     ...[...services.values()].flatMap((service) => findMissingBackend(ingress, service)),
     ...requested.flatMap(({ secretName }) => (secretName ? findUnrequestedCertificate(ingress, secretName) : [])),
+    ...(stackOf(ingress) ? tls : []).flatMap(({ secretName, hosts = [] }) =>
+      secretName ? hosts.map((host) => findWrongCertificate(ingress, secretName, host)) : [],
+    ),
     ...(stackOf(ingress) ? [findTakenDomain(ingress)] : []),
   ];
 }

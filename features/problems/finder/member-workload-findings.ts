@@ -82,8 +82,8 @@ export function findUnstartedJob(object: KubeObject): Finding[] {
 }
 
 /**
- * The Jobs exist only in members. The first run after the last success has failed if it is due and no longer active, or
- * still active long after the next one was due.
+ * The Jobs exist only in members. The first run after the last success has failed if it is due and no longer active. It may
+ * be stuck if it is still active long after the next one was due.
  */
 export function findFailingCronJob(object: KubeObject): Finding[] {
   const { spec, status: { lastSuccessfulTime, active = [] } = {} } = object as CronJob;
@@ -92,19 +92,16 @@ export function findFailingCronJob(object: KubeObject): Finding[] {
   if (spec.timeZone !== undefined && findStoredTimeZoneError(spec.timeZone) !== undefined) return [];
   const dueMs = schedule.next(timeOr(object, lastSuccessfulTime), spec.timeZone);
   if (dueMs === undefined) return [];
-  const isActive = active.some(({ name }) => scheduledMsOf(name) <= dueMs);
-  const sinceMs = isActive ? schedule.next(dueMs, spec.timeZone) : dueMs;
+  const common = { ...inMembers(object), unless: unlessExplained(object) };
+  const run = `the run that was due at ${formatTime(dueMs)}`;
+  if (!active.some(({ name }) => scheduledMsOf(name) <= dueMs)) {
+    const cause = `No member reports a successful Job since ${run}.`;
+    return [{ ...common, reason: 'JobFailed', sinceMs: dueMs, graceMs: DOWN_GRACE_MS, cause }];
+  }
+  const sinceMs = schedule.next(dueMs, spec.timeZone);
   if (sinceMs === undefined) return [];
-  return [
-    {
-      ...inMembers(object),
-      reason: 'JobFailed',
-      sinceMs,
-      graceMs: isActive ? OVERRUN_GRACE_MS : DOWN_GRACE_MS,
-      cause: `No member reports a successful Job since the run that was due at ${formatTime(dueMs)}.`,
-      unless: unlessExplained(object),
-    },
-  ];
+  const cause = `A later run is due, but ${run} has not finished.`;
+  return [{ ...common, reason: 'NotReady', alert: 'KubeJobNotCompleted', sinceMs, graceMs: OVERRUN_GRACE_MS, cause }];
 }
 
 /** A scheduled Job's name ends in its time, in minutes. */

@@ -26,7 +26,7 @@ export async function chooseDocker(choice: DockerChoice) {
   const { docker } = engine;
   const [host, before] = [dockerHostOf(docker), persisted && dockerHostOf(persisted)];
   if (before !== undefined && before !== host)
-    progress.print(`Using the Docker Engine at ${host}; existing containers at ${before} are left there.`);
+    progress.print(`Using the Docker Engine at ${host} instead of ${before}.`);
   if (nodes > 1) progress.print(`The docker runtime runs one node, not ${nodes}. For more, use --runtime simulated`);
   const engineLocation = await (await import('./docker-location.js')).locateEngine(docker);
   return { runtime: 'docker', docker, engineLocation } as const;

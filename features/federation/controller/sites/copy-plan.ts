@@ -85,7 +85,8 @@ function claimOfCopiedSet({ source, views }: CopyState, claim: string, site: str
   const [, stem, ordinal] = /^(.+)-(\d+)$/.exec(claim) ?? [];
   if (stem === undefined || views.copied.get(CLAIM_TYPE)!.get(keyOf(source.namespace, claim))) return undefined;
   const [set] = views.copied.get('statefulsets.apps')!.by('claimStems', keyOf(source.namespace, stem));
-  if (!set) return undefined;
+  const retained = `${stem}--${site}-${ordinal}`;
+  if (!set) return views.copied.get(CLAIM_TYPE)!.get(keyOf(source.namespace, retained)) && retained;
   const name = set.key.slice(set.namespace.length + 1);
   return `${stem.slice(0, -name.length)}${copyNameOf(name, site)}-${ordinal}`;
 }

@@ -91,6 +91,7 @@ const warned: Cases = [
   ['extension', web('x-troup: {}')],
   ['traefik', web('labels: [traefik.enable=true]')],
   ['label', web('labels: {network.stack.troupe.dev/back: "true"}')],
+  ['backup-label', web('labels: {backup.troupe.dev/method: Skip}')],
   ['unsafe-sysctl', web('sysctls: {net.core.somaxconn: 1024}')],
   ['not-applicable', web('network_mode: host, ports: ["80:80"]')],
   ['second-port', web('ports: ["80:80", "8080:80"]')],
