@@ -4,6 +4,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { allocationNameOf } from '../../../schemas/federation/allocation.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { keyOf } from '../../../schemas/meta/object.js';
+import { SERVICE_EXPORT_TYPE } from '../../../schemas/multicluster/multicluster-service.js';
 import { inBatches } from '../../../actors/controllers/in-batches.js';
 import { AUTOSCALER_TYPE, type HubViews } from './hub-views.js';
 import {
@@ -61,7 +62,7 @@ export class DependencyReconciler {
     const reported = active.flatMap((name) => (scope.members.has(name) && works.get(name)) || []);
     // An autoscaler reports a failure in a member that its target has left.
     const counted = scaling?.members.size ? reported.filter(({ member }) => scaling.members.has(member)) : reported;
-    const status = objectStatusOf(source, counted, behind.length === 0);
+    const status = objectStatusOf(source, [...counted, ...this.#keptExportsOf(state)], behind.length === 0);
     const problems = deliveryProblems(state, members);
     if (status && !(source.kind.custom && deepEqual(this.#customStatuses.get(source.id), status))) {
       problems.push(...(await writeStatus(client, source.kind, source.object, { ...source.object, status })));
@@ -72,6 +73,14 @@ export class DependencyReconciler {
     if (members.length > 0 && active.length === 0) return { problems, progress: 'no member is reachable' };
     const progress = behind.length > 0 ? `waiting for ${listNames(behind)}${retryNoteOf(reported)}` : undefined;
     return { problems, progress };
+  }
+
+  /** A member that the namespace no longer permits may keep the Service's pods, and only its export reports that. */
+  #keptExportsOf({ source, scope, works }: ObjectState): WorkItem[] {
+    if (source.type !== SERVICE_EXPORT_TYPE) return [];
+    return [...works.values()].filter(
+      ({ member }) => !scope.members.has(member) && this.views.member(member)?.isActive,
+    );
   }
 
   /** Undefined unless the object is an autoscaler. */

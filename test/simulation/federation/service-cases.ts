@@ -119,6 +119,7 @@ export const serviceCases: Readonly<Record<string, Case>> = {
     await s.until(rule, () => b.sources('web') === 'a' && !c.mayReach(a, 'web'), 10_000);
     c.member.isCut = false;
     await s.until(rule, () => c.reason('ServiceExport', 'web', 'Ready') === 'Failed' && c.sources('web') === 'c');
+    await s.until(rule, () => c.reason('ServiceImport', 'web', 'Reachable') === 'NotPermitted');
     b.withdrawn.add('*');
     s.expect(rule, b.mayReach(a, 'web'), true);
     await s.request('DELETE', `/apis/${MULTICLUSTER_VERSION}/namespaces/${FEDERATION_NAMESPACE}/clusterprofiles/b`);

@@ -12,6 +12,8 @@ import type { Health } from './peer-health.js';
 export interface ImportFacts {
   readonly key: ObjectKey;
   readonly self: string;
+  /** The hub's namespace does not permit this cluster. */
+  readonly isBarred: boolean;
   readonly ownSlices: readonly EndpointSlice[];
   readonly podRanges: readonly IpRange[];
   isLocal(this: void, address: string): boolean;
@@ -34,6 +36,8 @@ export interface ImportEndpoints {
   readonly slices: ImportedSlice[];
   readonly obstacles: Obstacle[];
 }
+
+const NO_ENDPOINT = 'it has no ready endpoint';
 
 const serves = ({ service }: ClusterExport, port: ExportedPort) => service.ports.some((own) => isSamePort(own, port));
 
@@ -60,7 +64,7 @@ function throughGateway(source: ClusterExport, merged: MergedService, facts: Imp
   if (!facts.peer(cluster)?.services.gateway?.addresses.length) return block('NoGateway', 'it has no gateway address');
   const health = facts.health(cluster);
   if (health && !health.ready) block('GatewayUnreachable', health.error);
-  else if (health && !health.ready.has(key)) block('NoEndpoints', 'it has no ready endpoint');
+  else if (health && !health.ready.has(key)) block('NoEndpoints', NO_ENDPOINT);
   else if (!health && !facts.isInUse(cluster)) block('Pending', 'its gateway has not answered yet');
   const isUp = health ? health.ready?.has(key) : facts.isInUse(cluster);
   if (source.service.ports.some(({ protocol }) => protocol === 'SCTP'))
@@ -141,5 +145,15 @@ export function importEndpointsOf(merged: MergedService, facts: ImportFacts): Im
     else if (merged.type === 'Headless') directly(source, merged, facts, result, taken);
     else throughGateway(source, merged, facts, result);
   }
+  if (facts.isBarred) {
+    const message = "the hub's namespace does not permit it to use other clusters";
+    result.obstacles.push({ reason: 'NotPermitted', cluster: facts.self, message });
+  }
+  if (result.obstacles.length === 0 && !result.slices.some(hasReadyEndpoint))
+    for (const { cluster } of merged.sources)
+      result.obstacles.push({ reason: 'NoEndpoints', cluster, message: NO_ENDPOINT });
   return result;
 }
+
+const hasReadyEndpoint = ({ endpoints }: ImportedSlice): boolean =>
+  (endpoints as NonNullable<EndpointSlice['endpoints']>).some(({ conditions }) => conditions?.ready !== false);

@@ -18,18 +18,20 @@ const shown = (items: readonly string[], separator: string) =>
   items.slice(0, SHOWN_MAX).join(separator) + (items.length > SHOWN_MAX ? ` and ${items.length - SHOWN_MAX} more` : '');
 
 export interface ExportFacts {
+  readonly cluster: string;
   readonly isPublished: boolean;
   readonly isStored: boolean;
   readonly isBarred: boolean;
   readonly gatewayProblem: string | undefined;
 }
 
-function readiness(own: OwnExport, { isPublished, isStored, isBarred, gatewayProblem }: ExportFacts): Condition {
+function readiness(own: OwnExport, facts: ExportFacts): Condition {
+  const { cluster, isPublished, isStored, isBarred, gatewayProblem } = facts;
   const failed = (message: string) => condition('Ready', false, 'Failed', message);
   const { exportsMax, exportCharsMax, endpointsMax } = serviceLimits;
   if (!own.service) return failed('The export is not valid.');
   if (!isPublished) return failed(`A member can export ${exportsMax} Services, in ${exportCharsMax / 1_000} kB.`);
-  if (isBarred) return failed("The hub's namespace does not permit this cluster.");
+  if (isBarred) return failed(`The hub's namespace does not permit the cluster ${cluster}.`);
   if (gatewayProblem !== undefined) return failed(gatewayProblem);
   if (!isStored) return condition('Ready', false, 'Pending', 'The hub has not stored the export yet.');
   const message = own.isTruncated ? `Only ${endpointsMax} of the endpoints are exported.` : 'The Service is exported.';

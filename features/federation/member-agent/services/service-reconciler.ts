@@ -58,17 +58,23 @@ export class ServiceReconciler {
   }
 
   async #reportExport(key: ObjectKey, merged: MergedService | undefined): Promise<void> {
-    const { name, view, own, peers, gateway, writer, isStored } = this.deps;
+    const { name, view, own, gateway, writer, isStored } = this.deps;
     const [object, exported] = [view.exports.items.get(key), own.get(key)];
     if (!object || !exported) return;
     const wasStored = conditionOf<Condition>(object['status']?.conditions, 'Ready')?.status === 'True';
     const facts = {
       isPublished: own.published.has(key),
       isStored: isStored(key) ?? wasStored,
-      isBarred: peers.all.get(name)?.barred.includes(object.metadata.namespace!) ?? false,
+      cluster: name,
+      isBarred: this.#isBarred(key),
       gatewayProblem: gateway.problem,
     };
     await writer.setStatus(object, exportConditions(exported, merged, facts));
+  }
+
+  #isBarred(key: ObjectKey): boolean {
+    const { name, peers } = this.deps;
+    return peers.all.get(name)?.barred.includes(splitKey(key).namespace!) ?? false;
   }
 
   async #remove(key: ObjectKey): Promise<void> {
@@ -125,6 +131,7 @@ export class ServiceReconciler {
     const { slices, obstacles } = importEndpointsOf(merged, {
       key,
       self,
+      isBarred: this.#isBarred(key),
       ownSlices: own.slicesOf(key),
       podRanges: view.podRanges,
       isLocal: (address) => view.isLocal(address),
