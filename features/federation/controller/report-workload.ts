@@ -1,6 +1,7 @@
 /** Sums a workload's progress in its members, and writes the status of the hub's object. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { isForSites } from '../../../schemas/federation/federated-namespace.js';
 import type { PlacementProblem } from '../../../schemas/federation/placement.js';
 import type { Deployment } from '../../../schemas/meta/object.js';
 import type { DeploymentCondition } from '../../../actors/controllers/workloads/deployment-status.js';
@@ -84,7 +85,7 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
   );
   const [halt] = context.problems.filter(({ reason }) => reason === 'RolloutHalted');
   const [timeout] = problemWithCause('RolloutFailed', timeouts, 'the rollout failed in');
-  const isInSites = state.scope.placements[0]?.spec.sites !== undefined;
+  const isInSites = isForSites(context.views.get('namespaces', source.namespace ?? '')?.metadata);
   const problems = [
     ...context.problems,
     ...deliveryProblems(state, members),
