@@ -1,5 +1,6 @@
 /** In a namespace for sites, which objects are copied for each site, and how the copies are named. */
 import { createHash } from 'node:crypto';
+import type { Labels } from '../meta/label-selector.js';
 import { controllerOf, type KubeObject } from '../meta/object.js';
 import { SITE_LABEL } from '../sites/site.js';
 import { HUB_ONLY_ANNOTATION } from './federated-namespace.js';
@@ -55,3 +56,15 @@ export function copyNameOf(name: string, site: string): string {
 
 /** Returns `db-0` for the pod `db--SITE-0` of a StatefulSet's copy, and any other name as it is. */
 export const hostnameOfCopiedPod = (pod: string): string => pod.replace(/^(.+)--.+(-\d+)$/, '$1$2');
+
+const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
+
+/** For the pod `db--SITE-0` of a StatefulSet's copy, returns its labels with the name `db-0`. Otherwise undefined. */
+export function originalPodLabelsOf(labels: Labels | undefined): Labels | undefined {
+  const [pod, site] = [labels?.[POD_NAME_LABEL], labels?.[SITE_LABEL]];
+  if (pod === undefined || site === undefined) return undefined;
+  const original = hostnameOfCopiedPod(pod);
+  const dash = original.lastIndexOf('-');
+  const isCopy = pod === copyNameOf(original.slice(0, dash), site) + original.slice(dash);
+  return isCopy ? { ...labels, [POD_NAME_LABEL]: original } : undefined;
+}

@@ -259,3 +259,16 @@ test("a workload that mounts a StatefulSet's claim gets that of its site, even i
     expected,
   );
 });
+
+test("a Service that selects a StatefulSet's pod by name gets each site's copy of it", async (t) => {
+  for (const [name, pod, expected] of [
+    ['first', 'my-db-0', SITES.map((site) => `my-db--${site}-0`)],
+    ['one-site', 'my-db--a-0', ['my-db--a-0']],
+  ] as const) {
+    const selector = { 'statefulset.kubernetes.io/pod-name': pod };
+    await kubectl.apply(core('Service', name, { selector, ports: [{ port: 80 }] }));
+    const query = `get endpointslices -l kubernetes.io/service-name=${name} -o jsonpath={..targetRef.name}`;
+    const targets = async () => (await kubectl.ok(query)).split(' ').sort().join();
+    t.is(await until(targets, (names) => names === expected.join()), expected.join());
+  }
+});

@@ -1,6 +1,7 @@
 /** Tracks Services and the pods that they select, for the Endpoints and EndpointSlice controllers. */
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View, ViewChange } from '../../../../runtime/views/view.js';
+import { originalPodLabelsOf } from '../../../../schemas/federation/site-copies.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { containsLabels } from '../../../../schemas/meta/label-selector.js';
 import { keyOfObject, type ObjectKey, type Service } from '../../../../schemas/meta/object.js';
@@ -18,6 +19,13 @@ function isConcerned({ before, after }: ViewChange<PodItem>): boolean {
     deepEqual(before.address, after.address) &&
     deepEqual(before.labels, after.labels)
   );
+}
+
+/** A Service that selects `db-0` by name also gets the sites' copies of that pod. */
+function isSelected({ spec }: Service, { serviceLabels }: PodItem): boolean {
+  if (containsLabels(spec!.selector, serviceLabels)) return true;
+  const original = originalPodLabelsOf(serviceLabels);
+  return original !== undefined && containsLabels(spec!.selector, original);
 }
 
 export class ServicePods {
@@ -48,6 +56,8 @@ export class ServicePods {
 
   wakeServicesOf({ namespace, serviceLabels }: PodItem): void {
     for (const service of servicesOf(this.services, namespace, serviceLabels)) this.wake(keyOfObject(service));
+    const original = originalPodLabelsOf(serviceLabels);
+    if (original) for (const service of servicesOf(this.services, namespace, original)) this.wake(keyOfObject(service));
   }
 
   wakeServicesOn(node: string): void {
@@ -62,8 +72,7 @@ export class ServicePods {
   of(service: Service): readonly PodItem[] {
     const { namespace = '' } = service.metadata;
     const pods: PodItem[] = [];
-    for (const pod of this.pods.by('namespace', namespace))
-      if (pod.address && containsLabels(service.spec!.selector, pod.serviceLabels)) pods.push(pod);
+    for (const pod of this.pods.by('namespace', namespace)) if (pod.address && isSelected(service, pod)) pods.push(pod);
     this.#sizes.set(keyOfObject(service), pods.length);
     return pods;
   }

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { jobStatusOf } from '../../../../../features/federation/controller/sites/batch-status.js';
 import { findCopyError, updatedCopyOf } from '../../../../../features/federation/controller/sites/site-copy.js';
-import { copyNameOf, hostnameOfCopiedPod } from '../../../../../schemas/federation/site-copies.js';
+import { copyNameOf, hostnameOfCopiedPod, originalPodLabelsOf } from '../../../../../schemas/federation/site-copies.js';
 import type { Job, KubeObject } from '../../../../../schemas/meta/object.js';
 
 test('the names of copies are distinct and valid for every kind, however long the names are', (t) => {
@@ -57,4 +57,15 @@ test('a copy that waits for its deleted volume still does when an original takes
     spec: { volumeName: 'pvc-1-r1' },
   };
   t.like(updatedCopyOf('persistentvolumeclaims', objectWith(waiting), objectWith({ spec: {} })), waiting);
+});
+
+test("only a pod of a site's copy has the name of the original's pod too", (t) => {
+  const label = 'statefulset.kubernetes.io/pod-name';
+  const originalOf = (pod: string, site?: string) =>
+    originalPodLabelsOf({ [label]: pod, ...(site && { 'troupe.dev/site': site }) })?.[label];
+  t.is(originalOf('my-db--s1-10', 's1'), 'my-db-10');
+  t.is(originalOf(`${copyNameOf('db', 'a.b')}-0`, 'a.b'), 'db-0');
+  t.is(originalOf('db--s1-0'), undefined);
+  t.is(originalOf('db--old-0', 's1'), undefined);
+  t.is(originalOf('db-0', 's1'), undefined);
 });
