@@ -9,7 +9,7 @@ import {
   ROLLED_OUT,
   unmanagedProblemOf,
 } from '../../../schemas/federation/federation-report.js';
-import type { Placement } from '../../../schemas/federation/placement.js';
+import type { PendingObject, Placement } from '../../../schemas/federation/placement.js';
 import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
@@ -85,14 +85,20 @@ function findStall(workload: KubeObject): Finding[] {
 }
 
 /** Leaves out the kinds that `withPropagation` reports. */
-export function findInPlacement(object: KubeObject): Finding[] {
-  const failed = pendingOf(object as Placement).find(
+export const failuresIn = (placement: KubeObject): PendingObject[] =>
+  pendingOf(placement as Placement).filter(
     (one) => isFailure(one) && one.reason !== 'NoClusters' && !/^(Deployment|StatefulSet|DaemonSet)\//.test(one.object),
   );
-  if (!failed) return [];
-  const [sinceMs, cause] = [sinceOf(object, conditionWith(object, 'Ready', 'False')), sentence(failed.message)];
+
+export function findingOfFailure(placement: KubeObject, failed: PendingObject): Finding {
+  const [sinceMs, cause] = [sinceOf(placement, conditionWith(placement, 'Ready', 'False')), sentence(failed.message)];
   const reason = isHalt(failed) ? 'RolloutHalted' : 'PlacementFailing';
-  return [{ reason, sinceMs, graceMs: MINUTE, cause: `${failed.object}: ${cause}`, advice: PLACEMENT_ADVICE }];
+  return { reason, sinceMs, graceMs: MINUTE, cause: `${failed.object}: ${cause}`, advice: PLACEMENT_ADVICE };
+}
+
+export function findInPlacement(placement: KubeObject): Finding[] {
+  const [failed] = failuresIn(placement);
+  return failed ? [findingOfFailure(placement, failed)] : [];
 }
 
 const capitalized = (text: string | undefined): string => sentence(text).replace(/^./, (first) => first.toUpperCase());

@@ -21,12 +21,13 @@ import { StoreServerReports } from './store-server-reports.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
 import { UnknownVolumes } from './unknown-volumes.js';
 import { UnmigratedObjects } from './unmigrated-objects.js';
+import { findUnplacedObjects } from './unplaced-objects.js';
 import { VolumeReports } from './volume-reports.js';
 import { findWaitingPods } from './waiting-pods.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
-  readonly kinds: Pick<KindCatalog, 'byType' | 'byGroupAndKind'>;
+  readonly kinds: Pick<KindCatalog, 'byType' | 'byGroupAndKind' | 'stored'>;
   readonly clock: Clock;
   /** Without it, volumes are not measured. */
   readonly bus?: Pick<Bus, 'openStream'> | undefined;
@@ -94,6 +95,8 @@ export class ProblemFinder {
     if (survey) reports.push(...survey.findOversized(mounting, nowMs), ...(await survey.findLost(nowMs)));
     for (const [entry, finding] of [...(await findFailingOperators(scope, kinds)), ...(await findUncoveredData(scope))])
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
+    for (const [entry, findings] of await findUnplacedObjects(scope, kinds))
+      reports.push(...(await reportsOf(scope, entry, findings, nowMs)));
     for (const [pod, finding] of await findWaitingPods(scope))
       reports.push(...(await reportsOf(scope, pod, [finding], nowMs)));
     for (const [crd, finding] of await this.#unmigrated.find(scope))
