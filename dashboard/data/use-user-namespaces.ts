@@ -19,3 +19,9 @@ function receive(_: UserNamespaces | undefined, line: UserNamespaces): UserNames
 export function useUserNamespaces(): Live<UserNamespaces> {
   return useStream(`${USER_NAMESPACES_PATH}?watch=true`, receive);
 }
+
+/** Whether any of the namespaces, or of all if none is given, runs its pods in members. Windows lack those pods. */
+export function useHasMemberPods(namespaces: readonly string[]): boolean {
+  const federated = useUserNamespaces().data?.federated ?? [];
+  return federated.some((name) => namespaces.length === 0 || namespaces.includes(name));
+}

@@ -4,6 +4,7 @@ import type { Service } from '../../schemas/meta/object.js';
 import type { Target } from '../actions/target.js';
 import { resources, typeOf } from '../data/resource.js';
 import { useList } from '../data/use-list.js';
+import { useHasMemberPods } from '../data/use-user-namespaces.js';
 import { useWindow, type WindowQuery } from '../data/use-window.js';
 import { ObjectLink, refOf } from '../shell/details.js';
 import { Facts } from '../ui/facts.js';
@@ -29,6 +30,7 @@ export function PodList({ target }: { target: Target }): ReactElement | null {
   const { data, error } = useWindow(
     selector && { ...selector, resource: resources.pods, sortBy: 'Health', limit: PODS_SHOWN },
   );
+  const isInMembers = useHasMemberPods([target.object.metadata.namespace ?? '']);
   if (!selector) return null;
   const count =
     data &&
@@ -41,7 +43,7 @@ export function PodList({ target }: { target: Target }): ReactElement | null {
           <Text>{error.message}</Text>
         </p>
       )}
-      {data?.total === 0 && <p className="muted">No pods.</p>}
+      {data?.total === 0 && <p className="muted">{isInMembers ? 'Pods in members are not listed.' : 'No pods.'}</p>}
       <ul className="details-list">
         {data?.rows.map(({ uid, key, namespace, name, status, health }) => (
           <li key={uid} className="details-pod">

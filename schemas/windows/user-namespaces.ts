@@ -10,6 +10,8 @@ export interface UserNamespaces {
   readonly isComplete: boolean;
   /** Whether `namespaces` include a federated one, or that of a hub's members. */
   readonly hasFederation?: true;
+  /** Those of `namespaces` whose pods run in members, where no window finds them. Absent if there is none. */
+  readonly federated?: readonly string[];
   /** Changes whenever the user's RBAC rules do. */
   readonly rulesDigest: string;
 }

@@ -6,6 +6,7 @@ import { ActionButton } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { withQuery } from '../../api/request.js';
 import { resources } from '../../data/resource.js';
+import { useHasMemberPods } from '../../data/use-user-namespaces.js';
 import { cellText, useWindow } from '../../data/use-window.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Icon } from '../../ui/icon.js';
@@ -40,6 +41,7 @@ export function PodGroup({
     sortBy: 'Health',
     limit: UNFOLDED_ROWS,
   });
+  const emptyText = useHasMemberPods([namespace]) ? 'Pods in members are not listed' : 'No pods';
   const { rows = [], total = 0, counts = [] } = data ?? {};
   const shown = isOpen ? rows : rows.filter((row) => !isQuiet(row)).slice(0, FOLDED_ROWS);
   const quiet = counts.filter(isQuiet);
@@ -76,7 +78,7 @@ export function PodGroup({
           {plural(hidden, 'more pod')}
         </Link>
       )}
-      {data?.counts && total === 0 && <p className="muted small">No pods</p>}
+      {data?.counts && total === 0 && <p className="muted small">{emptyText}</p>}
       {error && (
         <p className="muted small wrap">
           <Text>{error.message}</Text>

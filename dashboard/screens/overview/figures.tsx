@@ -4,6 +4,7 @@ import type { NodeSum, ResourceAmounts } from '../../../schemas/windows/node-sum
 import type { Window } from '../../../schemas/windows/window.js';
 import { resources } from '../../data/resource.js';
 import { useNodeSums } from '../../data/use-node-sums.js';
+import { useHasMemberPods } from '../../data/use-user-namespaces.js';
 import { useWindow } from '../../data/use-window.js';
 import { Stat, Stats } from '../../ui/card.js';
 import { Meter } from '../../ui/meter.js';
@@ -25,6 +26,7 @@ export function Figures({ namespaces }: { namespaces: readonly string[] }): Reac
   const nodes = useWindow({ resource: resources.nodes, limit: 0 });
   const pods = useWindow({ resource: resources.pods, namespaces, limit: 0 });
   const sums = useNodeSums({ namespaces }).data?.nodes;
+  const hasMemberPods = useHasMemberPods(namespaces);
   const scope = pods.data?.scope.namespaces;
   const isOfNodes = nodes.error?.code !== 403;
   const isTooLarge =
@@ -36,7 +38,15 @@ export function Figures({ namespaces }: { namespaces: readonly string[] }): Reac
   return (
     <Stats>
       {isOfNodes && <Readiness label="Nodes ready" href="/map" window={nodes.data} />}
-      <Readiness label="Pods ready" href="/resources/pods" window={pods.data} />
+      {hasMemberPods && pods.data?.total === 0 ? (
+        <Stat label="Pods ready" value="–" detail="Pods in members are not counted" />
+      ) : (
+        <Readiness
+          label={hasMemberPods ? 'Pods ready at the hub' : 'Pods ready'}
+          href="/resources/pods"
+          window={pods.data}
+        />
+      )}
       <Amount {...amounts} name="CPU" amount="cpuMillis" format={formatCores} />
       <Amount {...amounts} name="Memory" amount="memoryBytes" format={formatBytes} />
       {isOfNodes && Amount === Used && <FreeDisk usages={data} />}

@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import type { ProblemList as ProblemResponse } from '../../../schemas/problems/problem.js';
 import type { Live } from '../../data/live.js';
 import { resources } from '../../data/resource.js';
+import { useHasMemberPods } from '../../data/use-user-namespaces.js';
 import { useWindow } from '../../data/use-window.js';
 import { useNamespaces } from '../../shell/namespaces.js';
 import { Card } from '../../ui/card.js';
@@ -24,7 +25,8 @@ export function OverviewScreen(): ReactElement {
   const problems = useProblems(namespaces, { withLogs: true });
   const pods = useWindow({ resource: resources.pods, namespaces, limit: 0 }).data;
   const deployments = useWindow({ resource: resources.deployments, namespaces, limit: 0 }).data;
-  const isEmpty = [pods, deployments].every((window) => window?.counts && window.total === 0);
+  const hasMemberPods = useHasMemberPods(namespaces);
+  const isEmpty = !hasMemberPods && [pods, deployments].every((window) => window?.counts && window.total === 0);
   const scope = pods?.scope.namespaces ?? namespaces;
   // The top bar names the selection. This names what the user's permissions leave of it.
   const named =

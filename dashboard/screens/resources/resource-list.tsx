@@ -2,6 +2,7 @@
 import { type ReactElement, useEffect, useRef, useState } from 'react';
 import type { StatusCount } from '../../../schemas/windows/window.js';
 import type { Kind } from '../../data/use-discovery.js';
+import { useHasMemberPods } from '../../data/use-user-namespaces.js';
 import { setNamespaces } from '../../shell/namespaces.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
 import { Button } from '../../ui/button.js';
@@ -27,6 +28,7 @@ export function ResourceList({ kind, namespaces }: { kind: Kind; namespaces: rea
   const selection = { namespaces, ...parseFilter(filter), status: status ? [status] : [] };
   const rows = useRows({ resource: kind, ...selection, sortBy: sort.id, descending: sort.isDescending });
   const { data, error } = rows;
+  const lacksMemberPods = useHasMemberPods(namespaces) && kind.type === 'pods';
   const counts = useRef<readonly StatusCount[]>([]);
   if (data?.counts || error) counts.current = data?.counts ?? [];
   // A link may name a column that the kind does not have.
@@ -43,6 +45,8 @@ export function ResourceList({ kind, namespaces }: { kind: Kind; namespaces: rea
       );
     if (!data) return error ? <ErrorState error={error} /> : <Loading />;
     if (data.total === 0 && rows.isLoading) return <Loading />;
+    if (data.total === 0 && lacksMemberPods && !filter && !status)
+      return <Empty title="No Pods at the hub">Pods in members are not listed. Use kubectl get pods.</Empty>;
     if (data.total === 0 && (filter || status))
       return <Empty icon="filter" title={`No ${titleOf(kind)} match the filter`} action={clear} />;
     if (data.total === 0) {

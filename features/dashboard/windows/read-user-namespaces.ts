@@ -1,7 +1,7 @@
 /** GET /troupe/v1/namespaces. It reveals only the user's own permissions, so it needs those of a rules review. */
 import { createHash } from 'node:crypto';
 import { FEDERATION_NAMESPACE } from '../../../schemas/federation/cluster-profile.js';
-import { FEDERATED_LABEL } from '../../../schemas/federation/federated-namespace.js';
+import { FEDERATED_LABEL, isFederated } from '../../../schemas/federation/federated-namespace.js';
 import type { UserNamespaces } from '../../../schemas/windows/user-namespaces.js';
 import type { ApiResponse } from '../../../gateway/api-request.js';
 import { authorizeWhole } from '../../../gateway/node-queries/pod-scope.js';
@@ -50,5 +50,13 @@ async function findNamespaces({ deps, attributes }: QueryCall): Promise<UserName
   const hasFederation = namespaces.some(
     (name) => name === FEDERATION_NAMESPACE || entries.get(name)?.labels?.[FEDERATED_LABEL] !== undefined,
   );
-  return { kind: 'UserNamespaces', namespaces, isComplete, ...(hasFederation && { hasFederation }), rulesDigest };
+  const federated = namespaces.filter((name) => isFederated(entries.get(name)));
+  return {
+    kind: 'UserNamespaces',
+    namespaces,
+    isComplete,
+    ...(hasFederation && { hasFederation }),
+    ...(federated.length > 0 && { federated }),
+    rulesDigest,
+  };
 }
