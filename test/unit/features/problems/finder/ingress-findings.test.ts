@@ -1,9 +1,11 @@
 import test from 'ava';
 import { findInCertificate, findInChallenge } from '../../../../../features/problems/finder/certificate-findings.js';
+import { findInIngress } from '../../../../../features/problems/finder/ingress-findings.js';
 import { findInPod } from '../../../../../features/problems/finder/pod-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
+import { rsaCertificate } from '../../../../harness/fixtures/rsa-certificate.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { startStage } from '../../../../harness/stage/stage.js';
 
@@ -88,4 +90,15 @@ test("a challenge's advice distinguishes DNS, NAT, another server and a closed p
   t.regex(adviceFor('400 urn:ietf:params:acme:error:dns: NXDOMAIN', 'invalid'), /does not resolve/);
   t.regex(adviceFor('400 urn:ietf:params:acme:error:connection: Timeout', 'invalid'), /port 80 to the internet\.$/);
   t.is(adviceFor('Successfully authorized domain', 'valid'), '');
+});
+
+test("a stack's certificate for another name is a problem", async (t) => {
+  const lookup = async () => ({ data: { 'tls.crt': btoa(rsaCertificate.chain) } }) as never;
+  const isReported = async (host: string) => {
+    const ingress = anIngress('web', { host, metadata: { labels: { 'stack.troupe.dev/name': 'shop' } } });
+    const spec = { ...ingress.spec, tls: [{ secretName: 'tls', hosts: [host] }] };
+    const finding = findInIngress({ ...ingress, spec } as never).find(({ cause }) => cause.includes('is not for'))!;
+    return !(await finding.unless!(lookup, async () => [], 0));
+  };
+  t.deepEqual([await isReported('rsa.example'), await isReported('other.example')], [false, true]);
 });
