@@ -1,3 +1,5 @@
+import { stderr } from '../server/process/terminal.js';
+
 /** The commands whose output is only a log, or a link whose closing they handle themselves. */
 const SERVER_COMMANDS = ['up', 'run', 'host', 'gateway', 'node', 'node-container', 'keeper'];
 
@@ -8,6 +10,8 @@ const SERVER_COMMANDS = ['up', 'run', 'host', 'gateway', 'node', 'node-container
 export function handleOutputErrors(command: string): void {
   process.stderr.on('error', () => {});
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE' && !SERVER_COMMANDS.includes(command)) throw error;
+    if (error.code === 'EPIPE' || SERVER_COMMANDS.includes(command)) return;
+    stderr.line(`troupe: failed to write the output (${error.message}): free some space, or redirect it elsewhere`);
+    process.exit(1);
   });
 }

@@ -3,7 +3,7 @@
  * write to a full disk, so any write that might fill it is rejected. Space past the end of the file is preallocated
  * while it is available, so that deletes still work after other processes have filled the disk.
  */
-import { statfsSync, statSync } from 'node:fs';
+import { existsSync, statfsSync, statSync } from 'node:fs';
 import type { Clock } from '../process/clock.js';
 import type { Database } from './lmdb-writer.js';
 import type { StoreLimits } from './store-limits.js';
@@ -96,8 +96,14 @@ export class DiskSpace {
     };
   }
 
+  /** A store whose directory was renamed stays open, and the last measurement is all that is known. */
+  #isMoved(): boolean {
+    return !existsSync(this.file);
+  }
+
   #measure(): void {
     this.#checkedMs = this.clock.monotonic();
+    if (this.#isMoved()) return;
     const { bavail, bsize } = statfsSync(this.file);
     const stats = this.db.getStats() as Stats;
     const used = pagesOf(stats) + pagesOf(stats.free) + 2; // Plus the two meta pages.
@@ -113,6 +119,7 @@ export class DiskSpace {
    * deletes are rejected sooner on a full disk.
    */
   async reserve(): Promise<void> {
+    if (this.#isMoved()) return;
     const nowMs = this.clock.monotonic();
     if (nowMs - this.#reservedMs < RESERVE_EVERY_MS) return;
     this.#reservedMs = nowMs;

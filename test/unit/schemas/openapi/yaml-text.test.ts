@@ -15,7 +15,7 @@ test('strings that Go would parse as numbers, or that contain line breaks, round
 test('every short text of white space and letters round-trips', (t) => {
   let texts = [''];
   for (let length = 1; length <= 5; length++) {
-    texts = texts.flatMap((text) => [...' \t\nx'].map((character) => text + character));
+    texts = texts.flatMap((text) => [' ', '\t', '\n', 'x'].map((character) => text + character));
     for (const text of texts) t.deepEqual(parseYaml(Buffer.from(yamlText({ a: [{ text }] }))).value, { a: [{ text }] });
   }
 });

@@ -95,7 +95,10 @@ test("a challenge's advice distinguishes DNS, NAT, another server and a closed p
 test("a stack's certificate for another name is a problem", async (t) => {
   const lookup = async () => ({ data: { 'tls.crt': btoa(rsaCertificate.chain) } }) as never;
   const isReported = async (host: string) => {
-    const ingress = anIngress('web', { host, metadata: { labels: { 'stack.troupe.dev/name': 'shop' } } });
+    const ingress = anIngress('web', {
+      host,
+      metadata: { creationTimestamp: '2027-01-01T00:00:00Z', labels: { 'stack.troupe.dev/name': 'shop' } },
+    });
     const spec = { ...ingress.spec, tls: [{ secretName: 'tls', hosts: [host] }] };
     const finding = findInIngress({ ...ingress, spec } as never).find(({ cause }) => cause.includes('is not for'))!;
     return !(await finding.unless!(lookup, async () => [], 0));
