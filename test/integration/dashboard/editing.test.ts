@@ -1,6 +1,7 @@
 /** Login, the shell, the details panel, the actions and the editor, all by keyboard. */
 import type { Locator } from 'playwright-core';
 import { dashboardPaths } from '../../../schemas/dashboard/protocol.js';
+import { ExactNumber } from '../../../schemas/json/exact-number.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
 import { until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../../harness/fixtures/example-applications.js';
@@ -121,6 +122,28 @@ for (const user of ['administrator', 'editor'])
     t.deepEqual((await sent).postDataJSON().data, { color: 'green', shape: 'square' });
     t.deepEqual((await cluster.get(SETTINGS)).data, { color: 'green', shape: 'square', size: 'large' });
   });
+
+on('an edit keeps the digits of a large integer in a list', async (t, cluster) => {
+  const digits = '3544790567247868102';
+  const tolerations = [
+    { key: 'old', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: new ExactNumber(digits) },
+  ];
+  const template = { spec: { containers: [{ name: 'c', image: 'x' }], tolerations } };
+  await cluster.apply({
+    apiVersion: 'v1',
+    kind: 'PodTemplate',
+    metadata: { name: 'large', namespace: 'shop' },
+    template,
+  } as never);
+  const tab = await cluster.admin();
+  await tab.go('/cluster?edit=podtemplates/shop/large');
+  await replaceText(tab, (text) => text.replace('key: old', 'key: new'));
+  await advance(tab, 'Review changes');
+  const sent = tab.page.waitForRequest((request) => request.method() === 'PATCH' && !request.url().includes('dryRun'));
+  await advance(tab, 'Save');
+  t.regex((await sent).postData()!, new RegExp(`"key":"new".*"tolerationSeconds":${digits}`));
+  await tab.page.getByText('Saved large').waitFor();
+});
 
 on('the editor completes fields, points at mistakes, and creates several objects', async (t, cluster) => {
   const tab = await cluster.editor('shop');
