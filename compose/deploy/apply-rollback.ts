@@ -1,7 +1,7 @@
 /** Writes a rollback. The history changes last, so that an interrupted rollback can be repeated. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { HistoryStore } from './history-store.js';
-import { applyWithKeptAnnotations, keepAnnotations, passOnAnnotations } from './kept-annotations.js';
+import { applyWithKeptAnnotations, hasSuccessor, keepAnnotations, passOnAnnotations } from './kept-annotations.js';
 import { planStep, type Step } from './plan-step.js';
 import type { RestoredObject, RollbackPlan } from './rollback-plan.js';
 import type { StackApi } from './stack-api.js';
@@ -35,7 +35,8 @@ export async function applyRollback(
     return names.size > 0 ? withReferences(object, (id) => names.get(id)) : object;
   };
   const objects = await Promise.all(plan.restored.map(withCopies));
-  await keepAnnotations(api, [...plan.removed, ...replaced]);
+  // A rename that is undone hands the annotations back, and leaves nothing behind under the other name.
+  await keepAnnotations(api, [...plan.removed.filter((object) => !hasSuccessor(object, steps)), ...replaced]);
   await passOnAnnotations(api, plan.removed, steps);
   await remove([...plan.removed.filter(goesFirst), ...replaced]);
   await Promise.all(

@@ -68,6 +68,14 @@ export async function keepAnnotations(
   return ids;
 }
 
+type PlannedStep = Pick<Step, 'action' | 'object'>;
+
+const createsIngress = ({ action, object }: PlannedStep): boolean => action === 'create' && isIngress(object);
+
+/** Whether `passOnAnnotations` gives a removed object's annotations to a new domain. */
+export const hasSuccessor = (removed: KubeObject, steps: readonly PlannedStep[]): boolean =>
+  steps.some((step) => createsIngress(step) && serviceOf(step.object) === serviceOf(removed));
+
 /**
  * Call before carrying out `steps`. A new domain gets the annotations of the domains that its service loses at the same
  * time. Returns the IDs of the Ingresses that get some. Idempotent.
@@ -75,10 +83,10 @@ export async function keepAnnotations(
 export async function passOnAnnotations(
   api: StackApi,
   removed: readonly KubeObject[],
-  steps: readonly Pick<Step, 'action' | 'object'>[],
+  steps: readonly PlannedStep[],
 ): Promise<string[]> {
   const ids: string[] = [];
-  for (const { object: ingress } of steps.filter(({ action, object }) => action === 'create' && isIngress(object))) {
+  for (const { object: ingress } of steps.filter(createsIngress)) {
     const earlier = removed.filter((one) => isIngress(one) && serviceOf(one) === serviceOf(ingress));
     const added: Annotations = Object.assign({}, ...(await Promise.all(earlier.map((one) => readAdded(api, one)))));
     if (Object.keys(added).length === 0) continue;
