@@ -1,32 +1,18 @@
 /** Keeps a cluster from leaving its pods or volumes behind when DOCKER_HOST or DOCKER_CONTEXT selects another engine. */
 import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
-import { Engine } from '../../node-agent/containers/docker/engine.js';
-import { SystemClock } from '../../runtime/process/clock.js';
 import { nodeIdOf, readLayout } from '../distributed/layout.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import { nodeContainerName, readContainerRecord } from '../node/container/container-record.js';
 import { findEngineProblem } from '../node/runtimes/docker-engine.js';
+import { hasAnyVolume, identifyEngine } from '../node/runtimes/docker-identity.js';
 import type { Progress } from '../process/progress.js';
 import { leaveRuntime } from './change-runtime.js';
-
-/** Podman reports no stable ID, so its storage identifies it. */
-async function identify(docker: DockerAddress): Promise<string> {
-  const engine = new Engine(docker, new SystemClock());
-  const info: { ID?: string; Name?: string; DockerRootDir?: string } = await engine.call((api) => api.info());
-  return [(await engine.isPodman()) ? info.Name : info.ID, info.DockerRootDir].join();
-}
 
 /** The engine's volumes that hold the nodes' data. Empty if the node runs on this machine. */
 function nodeVolumesOf(dataDirectory: string): string[] {
   const [clusterId = '', layout] = [knownClusterId(dataDirectory), readLayout(dataDirectory)];
   if (layout) return layout.nodes.map(({ name }) => nodeContainerName(nodeIdOf(clusterId, name)));
   return readContainerRecord(dataDirectory) ? [nodeContainerName(clusterId)] : [];
-}
-
-async function hasAnyVolume(docker: DockerAddress, names: readonly string[]): Promise<boolean> {
-  const engine = new Engine(docker, new SystemClock());
-  const found = await Promise.all(names.map((name) => engine.find((api) => api.getVolume(name).inspect())));
-  return found.some(Boolean);
 }
 
 /** Throws a one-line Error, without any change, if the new engine lacks the nodes' volumes or the former one runs pods. */
@@ -44,7 +30,7 @@ export async function changeEngine(
   }
   if ((await findEngineProblem(from)) !== undefined)
     return progress.print(`The engine at ${dockerHostOf(from)} does not respond; existing containers are left there.`);
-  if ((await identify(from)) === (await identify(to))) return;
+  if ((await identifyEngine(from)) === (await identifyEngine(to))) return;
   await leaveRuntime(dataDirectory, 'Docker Engine', progress).catch(({ message }: Error) => {
     throw new Error(`${message}. ${keep}`);
   });

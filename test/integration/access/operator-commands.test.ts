@@ -45,7 +45,9 @@ real('actors lists each host with its shards, and shows an actor on any host', a
   const { cluster } = t.context;
   // The node's link actor starts with its agent, possibly after the last shard gets an owner.
   const isComplete = /node-link +8\/8 +host-1:\d host-2:\d +\S+ +1 [^]*pods +64\/64 +host-1:\d+ host-2:\d+/;
-  const listed = await prints(isComplete, () => troupe(cluster, 'actors'));
+  // Other types may still be moving to the second host.
+  const isSettled = (text: string) => isComplete.test(text) && !text.includes('without owner');
+  const listed = await until(() => troupe(cluster, 'actors'), isSettled);
   t.regex(listed, /HOST +LEASE +UP +SHARDS +ACTORS/);
   t.regex(listed, /host-1 +held +\d+s +\d+/);
   t.regex(listed, /pods +64\/64 +host-1:\d+ host-2:\d+ +\d/);
