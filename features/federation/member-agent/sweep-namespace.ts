@@ -35,8 +35,8 @@ const mounts = (pod: KubeObject, claim: KubeObject): boolean =>
 /** Spares a claim that one of the member's own pods or StatefulSets uses. Idempotent. Rejects if the member fails. */
 export async function sweepNamespace({ metadata }: Manifest, deps: SweepDependencies): Promise<ObjectOutcome> {
   const { api, accepted } = deps;
-  const list = async (kind: ObjectKind): Promise<readonly KubeObject[]> =>
-    (await api.list({ ...kind, namespace: metadata.name }).catch(unlessOffLimits)) ?? [];
+  const list = (kind: ObjectKind): Promise<readonly KubeObject[] | undefined> =>
+    api.list({ ...kind, namespace: metadata.name }).catch(unlessOffLimits);
   const remove = async (kind: ObjectKind, object: KubeObject): Promise<void> => {
     if (object.metadata.deletionTimestamp || isReleased(object.metadata)) return;
     await api.delete({ ...kind, metadata: object.metadata }, object.metadata.uid).catch(unlessOffLimits);
@@ -44,12 +44,14 @@ export async function sweepNamespace({ metadata }: Manifest, deps: SweepDependen
   const uid = metadata.annotations?.[HUB_NAMESPACE_ANNOTATION];
   const isFromHub = (pod: KubeObject): boolean =>
     uid !== undefined && pod.metadata.annotations?.[HUB_NAMESPACE_ANNOTATION] === uid && !controllerOf(pod);
-  for (const pod of await list(POD_KIND)) if (isFromHub(pod)) await remove(POD_KIND, pod);
+  for (const pod of (await list(POD_KIND)) ?? []) if (isFromHub(pod)) await remove(POD_KIND, pod);
   const sets = await list(SET_KIND);
   // Their own tombstones mark their claims, or release them. A stopped one stays.
-  if (sets.some((set) => removalOf(set) !== 'Stop' && accepted(ownerOf(set) ?? ''))) return { againMs: RECHECK_MS };
-  const pods = (await list(POD_KIND)).filter((pod) => !pod.metadata.deletionTimestamp);
-  for (const claim of await list(CLAIM_KIND)) {
+  if (sets?.some((set) => removalOf(set) !== 'Stop' && accepted(ownerOf(set) ?? ''))) return { againMs: RECHECK_MS };
+  const pods = (await list(POD_KIND))?.filter((pod) => !pod.metadata.deletionTimestamp);
+  // What the agent may not list could be using any claim.
+  if (!sets || !pods) return {};
+  for (const claim of (await list(CLAIM_KIND)) ?? []) {
     const isUsed = sets.some((set) => isClaimOf(set, claim)) || pods.some((pod) => mounts(pod, claim));
     if (isLeftClaim(claim) && !isUsed) await remove(CLAIM_KIND, claim);
   }

@@ -7,6 +7,7 @@ import {
 } from '../../../../../features/federation/controller/objects/work-writes.js';
 import { markLeftClaims, unmarkLeftClaims } from '../../../../../features/federation/member-agent/left-claims.js';
 import { awaitsSweep, sweepNamespace } from '../../../../../features/federation/member-agent/sweep-namespace.js';
+import { StatusError } from '../../../../../schemas/errors.js';
 import { workNameOf } from '../../../../../schemas/federation/allocation.js';
 import {
   ADOPTED_ANNOTATION,
@@ -103,4 +104,14 @@ test('only the deletion of a namespace asks for a sweep, in a tombstone that ear
     { op: 'add', path: '/spec/workload/manifests/0/metadata/annotations', value: tombstone.metadata.annotations },
   ]);
   for (const cause of ['deselected', 'withdrawn'] as const) t.deepEqual(await patchOf(cause), [orphan]);
+});
+
+test('a sweep deletes no claim if it may not list what could be using it', async (t) => {
+  for (const hidden of ['Pod', 'StatefulSet']) {
+    const api = await memberAfter(setOf(), claimOf('data-db-0'));
+    const list = api.list.bind(api);
+    api.list = (kind) => (kind.kind === hidden ? Promise.reject(new StatusError(403, 'Forbidden', 'no')) : list(kind));
+    await sweepNamespace(tombstone, { api, accepted: noWorks });
+    t.deepEqual(namesIn(api, 'PersistentVolumeClaim'), ['data-db-0']);
+  }
 });
