@@ -1,11 +1,14 @@
 /**
- * Recognizes OOM kills that the engine misses on cgroup v2. containerd reads them from the container's cgroup, which
- * systemd may already have removed (containerd/containerd#8893). The pod's cgroup counts them too, and outlives it.
+ * Recognizes OOM kills that the engine misses. containerd reads them from the container's cgroup, which may already have
+ * been removed (containerd/containerd#8893). On cgroup v2, the pod's cgroup counts them too, and outlives it. On v1, only
+ * the kernel's log remains.
  */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { valuesOf } from './cgroup-files.js';
 import { podCgroupPath } from './cgroup-paths.js';
 import { CGROUP_MOUNT, textOf } from './cgroup-tree.js';
+import { kernelLogHas } from './kernel-log.js';
 
 /** Several times the pods of a full node. The entries that were used longest ago are dropped. */
 const ENTRIES_MAX = 2_000;
@@ -16,7 +19,10 @@ export class OomKills {
   /** By container ID, so that each inspection gives the same result. */
   readonly #verdicts = new Map<string, boolean>();
 
-  constructor(private readonly mount = CGROUP_MOUNT) {}
+  constructor(
+    private readonly mount = CGROUP_MOUNT,
+    private readonly kernelLog?: string,
+  ) {}
 
   /** Call before a container starts, and for one that is found running. Idempotent. */
   watch(parent: string): void {
@@ -27,16 +33,22 @@ export class OomKills {
 
   /**
    * Whether the pod has had an OOM kill that no other container's exit explains. Call it for each container that died
-   * of SIGKILL or that the engine reports as OOM-killed. False for one that exited before the pod was watched.
+   * of SIGKILL or that the engine reports as OOM-killed. On v2, false for one that exited before the pod was watched.
    */
   explains(parent: string, id: string): boolean {
     const known = this.#verdicts.get(id);
     if (known !== undefined) return known;
-    const count = this.#countOf(parent);
-    const verdict = count > (this.#explained.get(parent) ?? count);
-    if (verdict) remember(this.#explained, parent, count);
+    const isVersion1 = existsSync(join(this.mount, 'memory', 'memory.oom_control'));
+    const verdict = isVersion1 ? kernelLogHas(['oom-kill:', id], this.kernelLog) : this.#takeUnexplained(parent);
     remember(this.#verdicts, id, verdict);
     return verdict;
+  }
+
+  #takeUnexplained(parent: string): boolean {
+    const count = this.#countOf(parent);
+    const hasMore = count > (this.#explained.get(parent) ?? count);
+    if (hasMore) remember(this.#explained, parent, count);
+    return hasMore;
   }
 
   #countOf(parent: string): number {

@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { OomKills } from '../../../../node-agent/cgroups/oom-kills.js';
 import { FakeSystemd } from './fake-systemd.js';
@@ -37,4 +38,15 @@ test('kills from before the agent started explain nothing, and a recreated cgrou
   kills.watch(POD);
   count(1);
   t.true(kills.explains(POD, 'c'));
+});
+
+test("on cgroup v1, the kernel's log names the container that was killed", (t) => {
+  const { mount } = new FakeSystemd(t);
+  const log = join(mount, 'kmsg');
+  mkdirSync(join(mount, 'memory'));
+  writeFileSync(join(mount, 'memory', 'memory.oom_control'), '');
+  t.false(new OomKills(mount, log).explains(POD, '9bca'), 'the log is unreadable');
+  writeFileSync(log, '6,1,2,-;oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg=/troupe/pod1/9bca,task=dd\n');
+  const kills = new OomKills(mount, log);
+  t.deepEqual([kills.explains(POD, '9bca'), kills.explains(POD, '065d')], [true, false]);
 });
