@@ -1,6 +1,6 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import type { Condition, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isStopped, isStoppedByUser } from '../../schemas/stacks/service-actions.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
@@ -46,6 +46,8 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
     return read(api.in(api.client.namespace));
   });
   const stackOf = ({ metadata }: KubeObject) => metadata.labels![stackLabels.stack]!;
+  const serviceKeyOf = (object: KubeObject) => `${stackOf(object)} ${object.metadata.namespace} ${serviceOf(object)}`;
+  const unobserved = new Set((await listUnobservedPods(api, { labelSelector: stackLabels.stack })).map(serviceKeyOf));
   const groups = Map.groupBy(
     objects.filter((object) => !isSiteCopy(object)),
     (object) => `${stackOf(object)} ${object.metadata.namespace}`,
@@ -57,7 +59,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
       name: stackOf(members[0]!),
       namespace: members[0]!.metadata.namespace!,
       services: workloads.length,
-      ready: workloads.filter(isReady).length,
+      ready: workloads.filter((workload) => isReady(workload) && !unobserved.has(serviceKeyOf(workload))).length,
       stopped: workloads.filter(isStoppedByUser).length,
       volumes: members.length - workloads.length,
       createdAt: members.map(({ metadata }) => metadata.creationTimestamp).toSorted()[0]!,
@@ -80,9 +82,26 @@ export async function listContainers(api: StackApi, stack: string): Promise<Cont
   const withoutPods = Object.values(workloads)
     .flatMap((group = []) => group)
     .filter((workload) => !isSiteCopy(workload) && !pods.some((pod) => serviceOf(pod) === serviceOf(workload)));
-  return [...(pods as Pod[]).map((pod) => summarizePod(pod, services)), ...withoutPods.map(summarizeWorkload)].sort(
-    (a, b) => (orderOf(a) < orderOf(b) ? -1 : 1),
-  );
+  const unobserved = new Set((await listUnobservedPods(api, selectorOf(stack))).map(({ metadata }) => metadata.uid));
+  const ofPods = (pods as Pod[]).map((pod) => ({
+    ...summarizePod(pod, services),
+    ...(unobserved.has(pod.metadata.uid) && { ready: false, status: 'unknown: its node is not ready' }),
+  }));
+  return [...ofPods, ...withoutPods.map(summarizeWorkload)].sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1));
+}
+
+/** While a node's container runtime is down, its pods keep their last status, because they may have survived. */
+async function listUnobservedPods(api: StackApi, selector: { readonly labelSelector: string }): Promise<Pod[]> {
+  const unlessForbidden = (error: unknown): KubeObject[] => {
+    if (!hasCode(error, 403)) throw error;
+    return [];
+  };
+  const nodes = await api.listAll(['Node'], {}).catch(unlessForbidden);
+  const failing = nodes.filter(({ status }) => conditionOf<Condition>(status?.conditions, 'Ready')?.status === 'False');
+  if (failing.length === 0) return [];
+  const names = new Set(failing.map(({ metadata }) => metadata.name));
+  const pods = (await api.listAll(['Pod'], selector).catch(unlessForbidden)) as Pod[];
+  return pods.filter(({ spec, status }) => status?.phase === 'Running' && names.has(spec.nodeName ?? ''));
 }
 
 const orderOf = ({ service, createdAt, pod }: ContainerSummary): string => `${service} ${createdAt} ${pod}`;
