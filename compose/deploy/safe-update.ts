@@ -4,6 +4,7 @@ import type { Plan, ServicePlan } from './plan.js';
 import { isUnchanged } from './plan-step.js';
 import { type Change, changeOf, earlierWorkloads, type Revision, servicesOf, withDeployment } from './revisions.js';
 import { rollBackStack, type RollbackRun } from './roll-back-stack.js';
+import { checkEarlierBinds } from './moved-binds.js';
 import { planRollback } from './rollback-plan.js';
 import type { RolloutResult } from './rollout.js';
 import { CLAIM, STACK_KINDS } from './stack-api.js';
@@ -145,6 +146,7 @@ async function revert(
   for (const name of shown) reporter.progress(`${name}: rolling back`);
   try {
     const plan = planRollback(stack, store.history, await api.listAll(STACK_KINDS), names);
+    checkEarlierBinds(stack, plan);
     // The empty revision keeps `deploy || rollback` from also undoing the deployment before.
     const marker = plan.history[0]?.number === revision.number ? [] : [{ ...revision, changes: [], unproven: [] }];
     const timeoutMs = Math.max(run.timeoutMs, REVERT_MS_MIN);

@@ -3,6 +3,7 @@ import { checkRollback } from '../../../compose/deploy/apply-rollback.js';
 import { isDistributed } from '../../../compose/deploy/claim-support.js';
 import { dockerCommand as docker } from '../../../compose/deploy/docker-command.js';
 import { HistoryStore } from '../../../compose/deploy/history-store.js';
+import { checkEarlierBinds } from '../../../compose/deploy/moved-binds.js';
 import { servicesOf } from '../../../compose/deploy/revisions.js';
 import { checkKeptData, pullEarlierImages, rollBackStack } from '../../../compose/deploy/roll-back-stack.js';
 import { planRollback, type RollbackPlan } from '../../../compose/deploy/rollback-plan.js';
@@ -51,6 +52,7 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
         );
       }
       if (plan.tied.length > 0) reporter.warn(tiedText(plan.tied));
+      checkEarlierBinds(stack, plan);
       await askAboutData(plan, flags);
       if (flags.dryRun) {
         await checkRollback(api, plan);
