@@ -61,6 +61,8 @@ export async function ensureImage(
     return present;
   }
   if (policy === 'Never') {
+    const untagged = present ? undefined : await findByIdInTag(services, pod, reference);
+    if (untagged) return untagged;
     const message = `Container image "${reference}" is not present with pull policy of Never`;
     event('Warning', 'ErrImageNeverPull', message);
     throw new StartError('ErrImageNeverPull', message, agentLimits.backOffMs);
@@ -75,6 +77,17 @@ export async function ensureImage(
   if (image !== cached) await services.recordPull(reference, image.id, present?.id, by);
   if (by !== undefined) await grantAccess(services, pod, reference, image);
   return image;
+}
+
+/**
+ * A stack tags each image that it builds with the start of its ID. `docker image prune --all` keeps an image that is in
+ * use, but only one of its tags.
+ */
+async function findByIdInTag(services: ImageServices, pod: Pod, reference: string): Promise<ImageInfo | undefined> {
+  const id = /:([0-9a-f]{12})$/.exec(reference)?.[1];
+  if (id === undefined) return undefined;
+  const image = await services.runtime.image(id);
+  return image?.id.startsWith(`sha256:${id}`) && (await grantAccess(services, pod, id, image)) ? image : undefined;
 }
 
 /** A pause may have removed the previous container, and after a reboot only its saved status is left. */
