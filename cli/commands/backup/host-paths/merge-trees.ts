@@ -1,4 +1,5 @@
 /** Compares a downloaded tree with the files that exist, and moves it into place. Follows no link, and deletes nothing. */
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   closeSync,
@@ -28,6 +29,7 @@ export interface Difference {
 }
 
 const CHUNK_BYTES = 1 << 20;
+const CROSSING = '.troupe-restoring';
 const SET_ID_BITS = 0o6000;
 const EXECUTE_BITS = 0o111;
 const chunks = [Buffer.alloc(CHUNK_BYTES), Buffer.alloc(CHUNK_BYTES)] as const;
@@ -83,9 +85,41 @@ function isSame(a: Entry, b: Entry): boolean {
   return !first.isFile() || (first.size === second.size && hasSameBytes(a, b));
 }
 
+/** Moves a downloaded entry. On another file system, it appears only when its copy is complete. */
+function install(from: Entry, to: Entry): void {
+  try {
+    return renameSync(pathOf(from), pathOf(to));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
+  }
+  // A program's arguments cannot hold every name.
+  const [source, staging] = [from.parent.at(CROSSING), to.parent.at(CROSSING)];
+  execFileSync('rm', ['-rf', source.toString(), staging.toString()]);
+  renameSync(pathOf(from), source);
+  const directory = to.parent.createPrivate(CROSSING);
+  try {
+    execFileSync('cp', ['-a', source.toString(), directory.at('copy').toString()], { stdio: 'pipe' });
+    execFileSync('sync', ['-f', directory.at('.').toString()]);
+    renameSync(directory.at('copy'), pathOf(to));
+  } finally {
+    directory.close();
+    execFileSync('rm', ['-rf', staging.toString()]);
+  }
+}
+
 export class TreeMerger {
-  /** Nothing at or below the `untouchable` paths is read, moved or added to. */
-  constructor(private readonly untouchable: readonly string[]) {}
+  /** The directories in mounted file systems that have got what those had before. */
+  readonly asideInMounts: string[] = [];
+
+  /**
+   * Nothing at or below the `untouchable` paths is read, moved or added to. The `mounts` stay in place, and their entries
+   * move to a directory `asideName` in each.
+   */
+  constructor(
+    private readonly untouchable: readonly string[],
+    private readonly mounts: readonly string[],
+    private readonly asideName: string,
+  ) {}
 
   compare(from: Entry, to: Entry, found: Difference = { missing: 0, changed: 0 }): Difference {
     if (this.#isUntouchable(to)) return found;
@@ -100,19 +134,32 @@ export class TreeMerger {
   addMissing(from: Entry, to: Entry): void {
     if (this.#isUntouchable(to)) return;
     const existing = statOf(to);
-    if (!existing) renameSync(pathOf(from), pathOf(to));
+    if (!existing) install(from, to);
     else if (existing.isDirectory() && statOf(from)!.isDirectory())
       forEachPair(from, to, (source, destination) => this.addMissing(source, destination));
   }
 
-  /** Moves an entry. A directory that has something untouchable stays, as does one that `keepsDirectory`. */
+  /** Moves an entry. A directory that has a mount or something untouchable stays, as does one that `keepsDirectory`. */
   moveAside(from: Entry, to: Entry, keepsDirectory: boolean): void {
     if (this.#isUntouchable(from)) return;
     const path = from.parent.pathOf(from.name);
-    const mustStay = keepsDirectory || this.untouchable.some((one) => isWithin(path, one));
+    if (this.mounts.includes(path)) return from.parent.within(from.name, (mount) => this.#moveAsideWithin(mount));
+    const mustStay = keepsDirectory || [...this.untouchable, ...this.mounts].some((one) => isWithin(path, one));
     if (!mustStay || !statOf(from)!.isDirectory()) return renameSync(pathOf(from), pathOf(to));
     mkdirSync(pathOf(to), 0o700);
     forEachPair(from, to, (source, destination) => this.moveAside(source, destination, false));
+  }
+
+  #moveAsideWithin(mount: OpenDirectory): void {
+    const names = mount.names();
+    if (names.length === 0) return;
+    const aside = mount.createPrivate(this.asideName);
+    try {
+      for (const name of names) this.moveAside({ parent: mount, name }, { parent: aside, name }, false);
+    } finally {
+      aside.close();
+    }
+    this.asideInMounts.push(mount.pathOf(this.asideName));
   }
 
   #isUntouchable({ parent, name }: Entry): boolean {

@@ -1,5 +1,15 @@
 /** A directory whose entries are reached without resolving its path again, so that no swapped link redirects a write. */
-import { closeSync, constants, existsSync, lstatSync, mkdirSync, openSync, readdirSync, type Stats } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  type Stats,
+} from 'node:fs';
 
 /** Names are in latin1, which keeps any bytes. */
 const toName = (text: string): string => Buffer.from(text).toString('latin1');
@@ -59,6 +69,15 @@ export class OpenDirectory {
       throw new Error(`${this.pathOf(name)} is a symbolic link, which a restore does not follow: remove it`);
     const flags = constants.O_RDONLY | constants.O_DIRECTORY | (followsLink ? 0 : constants.O_NOFOLLOW);
     return new OpenDirectory(openSync(this.at(name), flags), `${this.openedAs}/${name}`);
+  }
+
+  /** Creates and opens a subdirectory that only this user can enter. */
+  createPrivate(name: string): OpenDirectory {
+    mkdirSync(this.at(name), 0o700);
+    const directory = this.open(name);
+    if (fstatSync(directory.descriptor).uid === process.geteuid?.()) return directory;
+    directory.close();
+    throw new Error(`another user has replaced ${this.pathOf(name)}`);
   }
 
   /** Opens a subdirectory for the duration of `use`. */

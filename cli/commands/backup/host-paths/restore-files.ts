@@ -7,12 +7,13 @@ import {
   fchmodSync,
   fchownSync,
   fstatSync,
-  mkdirSync,
   realpathSync,
   type Stats,
+  statSync,
 } from 'node:fs';
 import path from 'node:path';
 import type { Restic } from '../../../../features/backups/restic/restic.js';
+import { mountsBelow } from '../../../../node-agent/volumes/mounts.js';
 import { isWithin } from '../../../../schemas/backups/host-paths.js';
 import { disarm, type Entry, TreeMerger } from './merge-trees.js';
 import { OpenDirectory } from './open-directory.js';
@@ -30,7 +31,7 @@ export interface FileRequest {
 }
 
 export type FileResult =
-  /** `replaced` is the directory that has what was there before. */
+  /** `replaced` names the directories that have what was there before. */
   | { readonly kind: 'restored'; readonly replaced?: string | undefined }
   /** Nothing was changed, because files exist with other content. `isComplete` if the backup has no further ones. */
   | { readonly kind: 'kept'; readonly changed: number; readonly isComplete: boolean };
@@ -50,10 +51,21 @@ export async function restoreFiles(request: FileRequest): Promise<FileResult> {
   try {
     if (parent.stat(name)?.isSymbolicLink())
       throw new Error('it is a symbolic link, which a restore does not follow: remove it');
-    return await new FileRestore({ ...request, untouchable }, { parent, name }).run(top.name);
+    const mounts = await findMountsIn(request.path);
+    return await new FileRestore({ ...request, untouchable }, { parent, name }, mounts).run(top.name);
   } finally {
     parent.close();
   }
+}
+
+/** Returns the mount points below a directory, as paths that start with it. Throws for a mounted file, which cannot move. */
+async function findMountsIn(directory: string): Promise<string[]> {
+  if (!existsSync(directory)) return [];
+  const real = realpathSync(directory);
+  const mounts = (await mountsBelow(real)).map((point) => directory + point.slice(real.length));
+  const file = mounts.find((mount) => statSync(mount, { throwIfNoEntry: false })?.isDirectory() === false);
+  if (file) throw new Error(`${file} is a mounted file, which a restore cannot replace: unmount it`);
+  return mounts.filter((mount) => mount !== directory);
 }
 
 class FileRestore {
@@ -66,6 +78,7 @@ class FileRestore {
   constructor(
     private readonly request: FileRequest,
     private readonly destination: Entry,
+    mounts: readonly string[],
   ) {
     const { parent, name } = destination;
     const existing = parent.stat(name);
@@ -75,14 +88,14 @@ class FileRestore {
     this.#stagingName = `.${name}.restoring`;
     this.#replacedName = `${name}.replaced-${Date.now()}`;
     const own = [this.#stagingName, this.#replacedName].map((one) => path.normalize(this.#work.pathOf(one)));
-    this.#merger = new TreeMerger([...request.untouchable, ...own]);
+    this.#merger = new TreeMerger([...request.untouchable, ...own], mounts, this.#replacedName);
   }
 
   async run(topName: string): Promise<FileResult> {
     const opened = [this.#work];
     try {
       this.#removeStaging();
-      const staging = this.#createPrivate(this.#stagingName);
+      const staging = this.#work.createPrivate(this.#stagingName);
       opened.push(staging);
       await this.request.restic.restore(this.request.snapshotId, staging.at(DOWNLOAD).toString());
       const download = staging.open(DOWNLOAD);
@@ -110,11 +123,11 @@ class FileRestore {
     this.#merger.addMissing(source, destination);
     if (stats.isDirectory() && (replaces || missing > 0)) this.#adoptOwnerAndMode(stats);
     this.#flush();
-    return { kind: 'restored', replaced };
+    return { kind: 'restored', replaced: replaced && [replaced, ...this.#merger.asideInMounts].join(' and ') };
   }
 
   #moveAside(restored: Stats): string {
-    const aside = this.#createPrivate(this.#replacedName);
+    const aside = this.#work.createPrivate(this.#replacedName);
     try {
       this.#merger.moveAside(this.destination, { parent: aside, name: this.destination.name }, restored.isDirectory());
       return path.normalize(aside.pathOf(this.destination.name));
@@ -130,14 +143,6 @@ class FileRestore {
       if (isRoot) fchownSync(descriptor, uid, gid);
       if (isRoot || fstatSync(descriptor).uid === process.geteuid?.()) fchmodSync(descriptor, mode & 0o7777);
     });
-  }
-
-  #createPrivate(name: string): OpenDirectory {
-    mkdirSync(this.#work.at(name), 0o700);
-    const directory = this.#work.open(name);
-    if (fstatSync(directory.descriptor).uid === process.geteuid?.()) return directory;
-    directory.close();
-    throw new Error(`another user has replaced ${this.#work.pathOf(name)}`);
   }
 
   /** Neither program follows a link in the tree. */

@@ -89,3 +89,18 @@ asRoot('owners come back, but no setuid bit and no device', async (t) => {
   await restore();
   t.is(sh('cd project/state; stat -c "%u:%g %a" . a; ls | xargs'), '70:71 700\n70:71 755\na b');
 });
+
+asRoot('a file system that is mounted below the path stays, and gets its files back', async (t) => {
+  const { sh, restore } = setUp(
+    t,
+    `mkdir -p project/state/sub/disk snapshot/top/sub/disk/album; echo old > snapshot/top/sub/disk/album/photo
+    echo x > "$(printf "snapshot/top/sub/disk/\\377")"
+    mount -t tmpfs -o size=1m test project/state/sub/disk; echo new > project/state/sub/disk/later`,
+  );
+  try {
+    t.regex(JSON.stringify(await restore({ overwrite: true })), /sub\/disk\/state\.replaced-/);
+    t.is(sh('diff -r -x "*.replaced-*" snapshot/top project/state; cat project/state/sub/disk/*/later'), 'new');
+  } finally {
+    sh('umount project/state/sub/disk');
+  }
+});
