@@ -36,7 +36,8 @@ export interface SnapshotRequest {
 
 /** `special` is neither a directory nor a regular file. */
 export type HostPathState =
-  | { readonly kind: 'present' | 'missing' | 'special' }
+  | { readonly kind: 'present'; readonly isEmpty?: boolean }
+  | { readonly kind: 'missing' | 'special' }
   | { readonly kind: 'refused'; readonly message: string };
 
 export interface SnapshotResult {

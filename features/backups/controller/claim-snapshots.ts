@@ -42,6 +42,8 @@ type Outcome = VolumeBackupStatus & Required<Pick<VolumeBackupStatus, 'result'>>
 /** Bounds what a node can write to a VolumeBackup. */
 const MESSAGE_CHARACTERS_MAX = 500;
 
+const EMPTIED = 'it had data, but is empty now: mount its disk, or create any file in it if it may be empty';
+
 export class ClaimSnapshots {
   readonly #counts = { BackedUp: 0, Failed: 0, Skipped: 0, NotCovered: 0 };
   #hasOnlyClaims = true;
@@ -122,9 +124,12 @@ export class ClaimSnapshots {
 
   /** Undefined if the path can be read. One that never could is a gap, and fails no run. */
   #explain({ key, claimUid, node }: CoveredData, state: HostPathState | undefined): Outcome | undefined {
-    if (state?.kind === 'present') return undefined;
+    const last = this.work.views.records.get(key)?.status?.snapshots?.findLast((one) => one.claimUid === claimUid);
+    const hadData = last !== undefined;
+    // Empty snapshots would in time displace those with the data.
+    if (state?.kind === 'present')
+      return state.isEmpty && last?.bytes ? { result: 'Failed', message: EMPTIED } : undefined;
     if (state?.kind === 'special') return { result: 'Skipped', message: 'it is a socket, a pipe or a device' };
-    const hadData = this.work.views.records.get(key)?.status?.snapshots?.some((one) => one.claimUid === claimUid);
     if (state?.kind === 'refused')
       return {
         result: hadData ? 'Failed' : 'NotCovered',

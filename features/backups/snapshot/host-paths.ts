@@ -1,11 +1,12 @@
 /** Finds host paths on the node. The copier resolves each again, because a container can change it at any time. */
-import { lstat, realpath } from 'node:fs/promises';
+import { lstat, opendir, realpath } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { podCgroupParent } from '../../../node-agent/cgroups/cgroup-parent.js';
 import { qosOf } from '../../../node-agent/pod/oom-score.js';
 import type { PodWorker } from '../../../node-agent/pod/pod-worker.js';
 import { findProcessesOfPod, hasReplacedMount, isCreatedAfter } from '../../../node-agent/volumes/replaced-mounts.js';
-import { isWithin, normalizePath } from '../../../schemas/backups/host-paths.js';
+import { isInForce, readHolds } from '../../../node-agent/volumes/held-host-paths.js';
+import { isWithin, normalizePath, overlaps } from '../../../schemas/backups/host-paths.js';
 import type { HostPathState, SnapshotRequest } from '../../../schemas/messages/backup-jobs.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { JobContext, JobHandler } from '../node/job-context.js';
@@ -47,7 +48,21 @@ async function inspect(path: string, target: string, context: JobContext): Promi
       return refuse(`${above} is a symbolic link, which backups do not follow: mount the real path`);
     if (isLast && !found.isDirectory() && !found.isFile()) return { kind: 'special' };
   }
-  return (await isReplacedUnderPod(path, context)) ? refuse(REPLACED) : { kind: 'present' };
+  if (isBeingRestored(path, context)) return refuse('its restore has not finished');
+  if (await isReplacedUnderPod(path, context)) return refuse(REPLACED);
+  return { kind: 'present', isEmpty: await isEmptyDirectory(hostRoot + path) };
+}
+
+const isBeingRestored = (path: string, { dataDirectory }: JobContext): boolean =>
+  readHolds(dataDirectory).some((hold) => !hold.isReadOnly && overlaps(hold.path, path) && isInForce(hold));
+
+async function isEmptyDirectory(path: string): Promise<boolean> {
+  try {
+    await using directory = await opendir(path);
+    return (await directory.read()) === null;
+  } catch {
+    return false; // It is a file, or only the copier may read it.
+  }
 }
 
 async function isReplacedUnderPod(path: string, { agent, hostRoot = '' }: JobContext): Promise<boolean> {
