@@ -16,6 +16,8 @@ export interface ChartFacts {
   readonly rival: string | undefined;
   /** The keys of the dependencies that are not Ready. */
   readonly awaited: readonly string[];
+  /** An object of the release that a member or site has rejected, with the cause. */
+  readonly rejection?: string | undefined;
   readonly nowMs: number;
 }
 
@@ -108,7 +110,12 @@ export const isReady = (chart: HelmChart | undefined): boolean =>
   conditionOf(chart?.status?.conditions, 'Ready')?.status === 'True' &&
   chart?.status?.observedGeneration === chart?.metadata.generation;
 
-export function decideChart(chart: HelmChart, { inputs, revisions, rival, awaited, nowMs }: ChartFacts): ChartDecision {
+export function readinessOfDeployed(message: string, rejection: string | undefined): Parameters<typeof withReady>[1] {
+  return rejection ? ['False', 'PlacementFailed', `${message} ${rejection}`] : ['True', 'Deployed', message];
+}
+
+export function decideChart(chart: HelmChart, facts: ChartFacts): ChartDecision {
+  const { inputs, revisions, rival, awaited, rejection, nowMs } = facts;
   const { status = {}, spec } = chart;
   const report = (ready: Parameters<typeof withReady>[1], fields?: HelmChartStatus) =>
     ({ kind: 'report', status: statusWith(chart, ready, nowMs, fields) }) as const;
@@ -120,7 +127,10 @@ export function decideChart(chart: HelmChart, { inputs, revisions, rival, awaite
       deployed?.isOurs === false
         ? ' It was not created from this spec, and stays until the spec changes.'
         : keptNote(status.keptObjects);
-    return report(['True', 'Deployed', `Revision ${revision} is deployed.${note}`], { revision, ...noFailures });
+    return report(readinessOfDeployed(`Revision ${revision} is deployed.${note}`, rejection), {
+      revision,
+      ...noFailures,
+    });
   }
   const ready = conditionOf(status.conditions, 'Ready');
   // A rollback is the usual response to a failing upgrade, and the next retry must not undo it.

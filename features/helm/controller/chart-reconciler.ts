@@ -12,6 +12,7 @@ import {
   hashInputs,
   isReady,
   noFailures,
+  readinessOfDeployed,
   retryDelayMs,
   statusAfterFailure,
   statusWith,
@@ -19,13 +20,14 @@ import {
 import { delegate, hasFinalizer, setFinalizer, writeStatus } from './chart-requests.js';
 import { deployChart } from './deploy-chart.js';
 import { type HelmSlots, type Purpose, QUEUED_MS } from './helm-slots.js';
+import type { MemberRejections } from './member-rejections.js';
 import { newestFirst, ReleaseHistory } from './release-history.js';
 import type { ReleaseLocks } from './release-locks.js';
 import { type SecretFacts, secretsView } from './secrets-view.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 /** Returns the keys of the HelmCharts that an index of their view has under a value. */
-export type FindCharts = (index: 'release' | 'secret', value: ObjectKey) => ObjectKey[];
+export type FindCharts = (index: 'release' | 'secret' | 'target', value: ObjectKey) => ObjectKey[];
 
 /** Takes the place of the inputs' hash in the status of a failing uninstallation. */
 const UNINSTALL = 'uninstall';
@@ -42,6 +44,7 @@ export class ChartReconciler {
     private readonly locks: ReleaseLocks,
     private readonly slots: HelmSlots,
     private readonly findCharts: FindCharts,
+    private readonly rejections: MemberRejections,
   ) {}
 
   async reconcile(key: ObjectKey, charts: View<HelmChart>, client: ResourceClient): Promise<Outcome> {
@@ -52,7 +55,8 @@ export class ChartReconciler {
     if (chart.metadata.deletionTimestamp) return this.#finalize(chart, facts, client);
     const uninstalls = chart.spec.deletionPolicy === 'Uninstall';
     if (uninstalls !== hasFinalizer(chart)) return setFinalizer(chart, uninstalls, client);
-    const decision = decideChart(chart, facts);
+    const rejection = await this.rejections.find(releaseOfChart(chart), client);
+    const decision = decideChart(chart, { ...facts, rejection });
     if (decision.kind === 'report') {
       await writeStatus(chart, decision.status, client);
       return decision.againMs ? again(decision.againMs) : done;
@@ -120,7 +124,8 @@ export class ChartReconciler {
       );
       const message = `Revision ${result.revision} is deployed.${keptNote(result.keptObjects)}`;
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
-      await writeStatus(current, statusWith(current, ['True', 'Deployed', message], clock.now(), fields), client);
+      const ready = readinessOfDeployed(message, await this.rejections.find(releaseOfChart(chart), client));
+      await writeStatus(current, statusWith(current, ready, clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);
       if (result.keptObjects) events.record(chart, 'Warning', 'DataKept', keptNote(result.keptObjects).trim());
       events.record(chart, 'Normal', 'Deployed', message);

@@ -1,8 +1,10 @@
 /** The part of the Helm controller that is loaded on first use. */
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { OpenHelmSession } from '../helm-runner.js';
 import { ChartReconciler, type FindCharts } from './chart-reconciler.js';
 import { HelmSlots } from './helm-slots.js';
+import { MemberRejections } from './member-rejections.js';
 import { type LockDependencies, ReleaseLocks } from './release-locks.js';
 import { RollbackReconciler } from './rollback-reconciler.js';
 
@@ -12,7 +14,7 @@ export interface Reconcilers {
 }
 
 export function createReconcilers(
-  deps: Pick<LockDependencies, 'kinds' | 'guards'> & { readonly openSession: OpenHelmSession },
+  deps: Pick<LockDependencies, 'guards'> & { readonly kinds: KindCatalog; readonly openSession: OpenHelmSession },
   context: ControllerContext,
   stopping: AbortSignal,
   findCharts: FindCharts,
@@ -20,8 +22,9 @@ export function createReconcilers(
   const openSession: LockDependencies['openSession'] = (delegation) => deps.openSession(delegation, stopping);
   const locks = new ReleaseLocks({ ...deps, openSession });
   const slots = new HelmSlots(context.clock);
+  const rejections = new MemberRejections(context, deps.kinds, (namespace) => findCharts('target', namespace));
   return {
-    charts: new ChartReconciler(context, locks, slots, findCharts),
+    charts: new ChartReconciler(context, locks, slots, findCharts, rejections),
     rollbacks: new RollbackReconciler(context, locks, slots),
   };
 }

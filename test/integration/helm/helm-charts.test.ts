@@ -11,7 +11,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import test, { type ExecutionContext } from 'ava';
 import { waitFor } from '../../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../../harness/fixtures/helm-charts.js';
-import { removeTroupe, startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
+import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
 import { HelmNamespace, helmPath, whyNoHelm } from './helm-cluster.js';
 
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -453,6 +453,31 @@ inNamespace(
     await helm('rollback', 'app', '1');
     await ns.reaches(await ns.change('app', { values: { a: 1 } }), 'Deployed');
     t.is(await team.valueOf('app-map'), '{"a":1}');
+  },
+  'cluster-admin',
+);
+
+inNamespace(
+  'a HelmChart is not Ready while a member rejects one of its objects',
+  async (t, ns) => {
+    const member = await startTroupe(undefined);
+    t.teardown(() => removeTroupe(member));
+    const { stdout } = await runTroupe(['federation', 'token', '--name', 'eu', '--kubeconfig', troupe!.kubeconfig]);
+    await runTroupe(['federation', 'join', stdout.trim().split(' ').at(-1)!, '--kubeconfig', member.kubeconfig]);
+    const [atHub, inMember] = [troupe!.kubectl.in('shop'), member.kubectl.in('shop')];
+    await atHub.apply(
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', labels: { 'troupe.dev/federated': 'true' } } },
+      { apiVersion: 'troupe.dev/v1', kind: 'Placement', metadata: { name: 'default' }, spec: {} },
+    );
+    await inMember.ok('wait namespace/shop --for create');
+    await inMember.ok('create quota none --hard configmaps=0');
+    const other = await ns.install('other', { ...content({}), targetNamespace: 'shop' });
+    const chart = await ns.install('app', { ...content(plain), targetNamespace: 'shop' });
+    t.regex((await ns.reaches(chart, 'PlacementFailed')).message, /ConfigMap\/app-map: rejected by eu/);
+    await ns.reaches(other, 'Deployed');
+    await inMember.ok('delete quota none');
+    await ns.reaches(chart, 'Deployed');
+    t.deepEqual(await new HelmNamespace(troupe!.kubeconfig, 'shop').history('app'), ['deployed']);
   },
   'cluster-admin',
 );

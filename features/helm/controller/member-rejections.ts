@@ -1,0 +1,61 @@
+/** Finds the objects of a release that the hub has accepted, but a member or site has not. Helm cannot see that. */
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
+import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
+import type { View, ViewSpec } from '../../../runtime/views/view.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { pendingOf } from '../../../schemas/federation/federation-report.js';
+import { type PendingObject, type Placement, PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
+import { keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
+
+interface Rejections {
+  readonly namespace: string;
+  readonly objects: readonly PendingObject[];
+}
+
+const REJECTED = ['ApplyFailed', 'InvalidOverride'];
+
+const rejectionsView: ViewSpec<Rejections> = {
+  type: PLACEMENT_TYPE,
+  project(placement) {
+    const objects = pendingOf(placement as Placement).filter(({ reason }) => REJECTED.includes(reason));
+    return objects.length > 0 ? { namespace: placement.metadata.namespace!, objects } : undefined;
+  },
+  indexes: { namespace: ({ namespace }) => [namespace] },
+};
+
+export class MemberRejections {
+  #view: View<Rejections> | undefined;
+
+  constructor(
+    private readonly context: ControllerContext,
+    private readonly kinds: Pick<KindCatalog, 'byType' | 'stored'>,
+    private readonly findChartsOf: (namespace: string) => ObjectKey[],
+  ) {}
+
+  /** Describes the first such object. */
+  async find(release: { name: string; namespace: string }, client: ResourceClient): Promise<string | undefined> {
+    const view = await this.#open();
+    const rejected = [...(view?.by('namespace', release.namespace) ?? [])].flatMap(({ objects }) => objects);
+    for (const { object, message } of rejected)
+      if ((await this.#readReleaseOf(object, release.namespace, client)) === release.name)
+        return `${object}: ${message}`;
+    return undefined;
+  }
+
+  async #open(): Promise<View<Rejections> | undefined> {
+    if (!this.kinds.byType(PLACEMENT_TYPE)) return undefined;
+    const view = await this.context.views.of(rejectionsView);
+    if (view !== this.#view) this.context.watch(view, ({ namespace }) => this.findChartsOf(namespace));
+    return (this.#view = view);
+  }
+
+  /** `reference` is `Kind/name`. */
+  async #readReleaseOf(reference: string, namespace: string, client: ResourceClient): Promise<string | undefined> {
+    const [kindName, name = ''] = reference.split('/');
+    for (const { type, namespaced } of this.kinds.stored.filter(({ kind }) => kind === kindName)) {
+      const found = await client.read(type, keyOf(namespaced ? namespace : undefined, name));
+      if (found) return found.object.metadata.annotations?.['meta.helm.sh/release-name'];
+    }
+    return undefined;
+  }
+}
