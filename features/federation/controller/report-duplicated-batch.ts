@@ -1,7 +1,10 @@
 /** Writes the status of a Job or CronJob that runs in several members. */
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { PlacementProblem } from '../../../schemas/federation/placement.js';
-import type { Job, KubeObject } from '../../../schemas/meta/object.js';
+import { REPLICAS_AVAILABLE, shortfallReasons } from '../../../schemas/federation/federation-report.js';
+import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
+import type { Condition, Job, KubeObject } from '../../../schemas/meta/object.js';
+import { formatTime } from '../../../schemas/meta/time.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
 import { hasFinished } from './allocation/place-whole.js';
 import type { Member } from './members.js';
@@ -34,10 +37,34 @@ function withActiveJobs(status: object, statuses: readonly Readonly<Record<strin
   return active.length > 0 ? { ...status, active } : status;
 }
 
+type JobStatus = NonNullable<Job['status']>;
+
+const hasStarted = ({ ready, succeeded, failed }: JobStatus): boolean => Boolean(ready || succeeded || failed);
+
+/** The totals would hide these members, in which no pod has started, behind the others. */
+function withUnstarted(job: Job, status: JobStatus, names: readonly string[], nowMs: number): object {
+  if (names.length === 0 || !hasStarted(status) || status.conditions) return status;
+  const message = `no pod of the Job has become ready in ${listNames(names)}`;
+  const condition: Condition = { type: REPLICAS_AVAILABLE, status: 'False', reason: shortfallReasons.some, message };
+  const before = conditionOf<Condition>(job['status']?.conditions as Condition[] | undefined, REPLICAS_AVAILABLE);
+  return { ...status, conditions: setCondition(before && [before], condition, formatTime(nowMs)) };
+}
+
+/** Whether a member's CronJob has ended its last run without success. */
+function hasLastRunFailed({
+  lastScheduleTime,
+  lastSuccessfulTime = '',
+  active,
+}: Record<string, unknown> = {}): boolean {
+  const isIdle = !Array.isArray(active) || active.length === 0;
+  return isIdle && typeof lastScheduleTime === 'string' && String(lastSuccessfulTime) < lastScheduleTime;
+}
+
 export async function reportDuplicatedBatch(
   state: ObjectState,
   members: readonly Member[],
   client: ResourceClient,
+  nowMs: number,
 ): Promise<ObjectResult> {
   const [{ type, kind, object }, { works }] = [state.source, state];
   const isJob = type === 'jobs.batch';
@@ -49,13 +76,15 @@ export async function reportDuplicatedBatch(
     (member) => member.isActive || (!member.isFenced && (awaitsAll || isFinished(member))),
   );
   const statuses = counted.map((member) => checkedStatus(statusIn(member)));
+  const namesOf = (holds: (member: Member) => boolean) => counted.filter(holds).map(({ name }) => name);
+  const unstarted = namesOf((member) => member.isActive && !hasStarted(checkedStatus(statusIn(member))));
+  const failedRuns = isJob ? [] : namesOf((member) => hasLastRunFailed(statusIn(member)));
   const status = isJob
-    ? jobStatusOf(object as Job, statuses)
+    ? withUnstarted(object as Job, jobStatusOf(object as Job, statuses), unstarted, nowMs)
     : withActiveJobs(
         cronJobStatusOf(object, statuses),
         counted.map((member) => statusIn(member) ?? {}),
       );
-  const namesOf = (holds: (member: Member) => boolean) => counted.filter(holds).map(({ name }) => name);
   const problems: PlacementProblem[] = [
     ...deliveryProblems(
       state,
@@ -65,6 +94,12 @@ export async function reportDuplicatedBatch(
       'JobFailed',
       namesOf((member) => has(member, 'Failed')),
       (names) => `the Job failed in ${names}`,
+    ),
+    // A run that failed in all members shows in the CronJob's own status.
+    ...problemOf(
+      'JobFailed',
+      failedRuns.length < counted.length ? failedRuns : [],
+      (names) => `its last run failed in ${names}`,
     ),
     ...problemOf(
       'WaitingForMembers',

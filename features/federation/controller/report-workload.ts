@@ -115,7 +115,7 @@ export async function reportWorkload(
   const { type, kind, object } = state.source;
   const { views, memory, client, stage } = context;
   if (type.endsWith('.batch') && assignment.mode === 'Duplicate' && assignment.members.length > 0) {
-    const { problems, progress } = await reportDuplicatedBatch(state, assignment.members, client);
+    const { problems, progress } = await reportDuplicatedBatch(state, assignment.members, client, context.clock.now());
     return { problems: [...context.problems, ...problems], progress, stage, recheckMs: memory.recheckMs };
   }
   const report = reportOf(state, assignment, context);

@@ -67,13 +67,18 @@ export function findUnstartedJob(object: KubeObject): Finding[] {
   const { spec, status = {} } = object as Job;
   const hasRun = Boolean(status.ready || status.succeeded || status.failed);
   const hasEnded = status.completionTime ?? conditionWith(object, 'Failed', 'True');
-  if (hasRun || hasEnded || spec.suspend) return [];
+  const unstarted = conditionWith(object, REPLICAS_AVAILABLE, 'False');
+  if ((hasRun && !unstarted) || hasEnded || spec.suspend) return [];
   const common = {
     ...inMembers(object),
     alert: 'KubeJobNotCompleted',
     sinceMs: timeOr(object, status.startTime),
     unless: unlessExplained(object),
   };
+  if (unstarted) {
+    const cause = `The Job runs only in some members: ${sentence(unstarted.message)}`;
+    return [{ ...common, reason: 'NotReady', sinceMs: sinceOf(object, unstarted), graceMs: SHORT_GRACE_MS, cause }];
+  }
   if (status.active)
     return [
       { ...common, reason: 'NotReady', graceMs: SHORT_GRACE_MS, cause: 'No pod of the Job is ready in a member.' },
@@ -90,8 +95,11 @@ export function findFailingCronJob(object: KubeObject): Finding[] {
   const schedule = parseStoredSchedule(spec.schedule);
   if (spec.suspend || typeof schedule === 'string') return [];
   if (spec.timeZone !== undefined && findStoredTimeZoneError(spec.timeZone) !== undefined) return [];
-  const dueMs = schedule.next(timeOr(object, lastSuccessfulTime), spec.timeZone);
-  if (dueMs === undefined) return [];
+  const nextMs = schedule.next(timeOr(object, lastSuccessfulTime), spec.timeZone);
+  if (nextMs === undefined) return [];
+  // An earlier run may be stuck in one member, while later ones succeed in others.
+  const activeMs = active.map(({ name }) => scheduledMsOf(name)).filter((ms) => ms >= timeOr(object));
+  const dueMs = Math.min(nextMs, ...activeMs);
   const common = { ...inMembers(object), unless: unlessExplained(object) };
   const run = `the run that was due at ${formatTime(dueMs)}`;
   if (!active.some(({ name }) => scheduledMsOf(name) <= dueMs)) {

@@ -272,3 +272,16 @@ test("a Service that selects a StatefulSet's pod by name gets each site's copy o
     t.is(await until(targets, (names) => names === expected.join()), expected.join());
   }
 });
+
+test("a Job that was created before its StatefulSet gets the site's claim too", async (t) => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-late-0' } }];
+  const template = templateOf('early', { volumes, restartPolicy: 'Never' });
+  await kubectl.apply(objectOf('batch/v1')('Job', 'early', { template }));
+  await kubectl.ok('wait job/early--a --for=create');
+  await kubectl.apply(
+    workload('StatefulSet', 'late', {}, {}, { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] }),
+  );
+  await kubectl.ok('wait job/early --for condition=Complete');
+  t.is(await kubectl.ok('get job/early--a -o jsonpath={..claimName}'), 'data-late--a-0');
+});

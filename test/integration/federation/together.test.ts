@@ -177,6 +177,27 @@ test('DuplicateAll runs a StatefulSet and a CronJob in each member', async (t) =
   await kubectl.ok('wait placement/default --for condition=Ready');
 });
 
+test('a member in which a Job or CronJob succeeds does not hide one in which it fails', async (t) => {
+  const [kubectl, inUs] = [hub.kubectl.in('members'), us.kubectl.in('members')];
+  await inUs.ok('create quota none --hard pods=0');
+  const template = templateOf('migrate', { restartPolicy: 'Never' });
+  await kubectl.apply({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'stuck' }, spec: { template } });
+  await kubectl.ok('wait job/stuck --for condition=ReplicasAvailable=false');
+  const message = () => kubectl.ok('get job/stuck -o jsonpath={.status.conditions[0].message}');
+  await until(message, (text) => text.endsWith('ready in us'));
+  await inUs.ok('delete quota none');
+  await kubectl.ok('wait job/stuck --for condition=Complete');
+  await kubectl.ok('delete job/stuck');
+  const time = '2027-01-01T00:00:00Z';
+  const setStatus = (status: object) =>
+    inUs.ok(`patch cronjob/report --subresource status --type merge -p ${JSON.stringify({ status })}`);
+  await setStatus({ lastScheduleTime: time });
+  const pending = () => kubectl.ok('get placement/default -o jsonpath={.status.pending[*].message}');
+  t.regex(await until(pending, (text) => text.includes('last run')), /its last run failed in us/);
+  await setStatus({ lastSuccessfulTime: time });
+  await kubectl.ok('wait placement/default --for condition=Ready');
+});
+
 test("a search of members needs the user's permission at the hub and in each member", async (t) => {
   const kubectl = hub.kubectl.in('members');
   const search = 'get --as jane --raw /troupe/v1/logs?namespace=members';

@@ -4,7 +4,8 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { backOffMs } from '../../../../schemas/back-off.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { withRetainedClaims } from '../../../../schemas/federation/claim-retention.js';
-import { controllerRef, type KubeObject } from '../../../../schemas/meta/object.js';
+import { CLAIM_TYPE } from '../../../../schemas/federation/site-copies.js';
+import { controllerRef, type Job, keyOf, type KubeObject } from '../../../../schemas/meta/object.js';
 import { isAlreadyExists, isNamespaceTerminating, unlessGone } from '../../../../actors/controllers/write-errors.js';
 import { type Rendered, RETAINING } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
@@ -17,7 +18,7 @@ import {
   SCALED_FROM_ANNOTATION,
   SELECTOR_ANNOTATION,
 } from './copy-view.js';
-import { findCopyError, type NameInSite, siteCopyOf, updatedCopyOf } from './site-copy.js';
+import { findCopyError, type NameInSite, podSpecOf, siteCopyOf, updatedCopyOf } from './site-copy.js';
 
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 60_000;
@@ -148,10 +149,26 @@ async function writeCopy(
   const now = existing && copyOf(type, existing);
   if (now?.uid !== copy.uid || now.revision !== copy.revision || now.object.replicas !== copy.object.replicas)
     throw new StatusError(409, 'Conflict', `${copy.key} has changed`);
+  if (type === 'jobs.batch' && wanted && (await waitsForWrongClaim(client, existing as Job, wanted))) {
+    await deleteCopy(client, type, copy);
+    throw new StatusError(409, 'Conflict', `${copy.key} is being replaced`);
+  }
   const next = wanted
     ? updatedCopyOf(type, existing!, wanted)
     : { ...existing!, spec: { ...existing!['spec'], replicas } };
   return fingerprintOf(type, (await client.replace(type, marked(next))).stored.object);
+}
+
+const claimsOf = (workload: KubeObject): string[] =>
+  (podSpecOf(workload)?.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+
+/** A Job that was copied before its StatefulSet names a claim that will never exist, and its template cannot change. */
+async function waitsForWrongClaim(client: ResourceClient, job: Job, wanted: KubeObject): Promise<boolean> {
+  const { ready, succeeded, failed } = job.status ?? {};
+  if (ready || succeeded || failed) return false;
+  for (const name of claimsOf(job).filter((claim) => !claimsOf(wanted).includes(claim)))
+    if (!(await client.read(CLAIM_TYPE, keyOf(job.metadata.namespace, name)))) return true;
+  return false;
 }
 
 /** Also deletes the copy's pods, which a Job or a ReplicationController would leave by default. */

@@ -70,6 +70,9 @@ test('a federated CronJob is a problem once its first run after the last success
   t.deepEqual(await check({ active: [runAt(20)] }), ['JobFailed 12']);
   t.deepEqual(await check({ active: [runAt(10), runAt(20)] }), ['NotReady 50']);
   t.deepEqual(await check({ lastSuccessfulTime: formatTime(START_MS + 21 * MINUTE) }), ['JobFailed 32']);
+  t.deepEqual(await check({ lastSuccessfulTime: formatTime(START_MS + 61 * MINUTE), active: [runAt(10)] }), [
+    'NotReady 50',
+  ]);
   t.deepEqual(await check({}, { suspend: true }), []);
   t.deepEqual(await check({}, {}, 'sites'), []);
 });
