@@ -151,7 +151,10 @@ export class ApiServer implements RequestHandler {
 
   #logIfUnexpected(error: unknown, request: ApiRequest): unknown {
     if (!(error instanceof StatusError)) {
-      this.deps.logger.error({ error, method: request.method, target: request.target }, 'request failed unexpectedly');
+      this.deps.logger.error(
+        { error, cause: String(error), method: request.method, target: request.target },
+        'request failed unexpectedly',
+      );
     }
     return error;
   }

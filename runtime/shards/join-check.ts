@@ -1,12 +1,13 @@
 /**
- * Checks that the hosts on the bus use this host's store. With two stores, both sides would answer requests for the same
- * shards, and acknowledge writes that the other side never sees.
+ * Checks that the hosts on the bus are those of this host's store. With two stores, both sides would answer requests for
+ * the same shards, and acknowledge writes that the other side never sees. With two buses, this host could win all shards.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
 import { hosts as limits } from '../../schemas/limits.js';
 import type { HostAnnouncement, HostMessage } from '../../schemas/messages/hosts.js';
 import { type Clock, sleep } from '../process/clock.js';
+import { hostOf } from '../snapshots/incarnation.js';
 import { StoreUnusableError } from '../snapshots/snapshot-store.js';
 import type { HostLeases } from './host-leases.js';
 
@@ -17,6 +18,8 @@ const FOREIGN_AFTER_MS = 2 * limits.leaseTtlMs;
 
 export class JoinCheck {
   readonly #heard = new Map<string, HostAnnouncement>();
+  /** When each host was last heard, unless it is leaving. */
+  readonly #stayingMs = new Map<string, number>();
   readonly #subscription: Subscription;
   readonly #startedMs: number;
   #heardMs = 0;
@@ -32,7 +35,36 @@ export class JoinCheck {
       if (message.kind !== 'announced') return;
       this.#heard.set(message.host, message);
       this.#heardMs = clock.monotonic();
+      if (message.isLeaving) this.#stayingMs.delete(message.host);
+      else this.#stayingMs.set(message.host, this.#heardMs);
     });
+  }
+
+  async hearsOthers(name: string): Promise<boolean> {
+    await this.#listenUntil(this.#startedMs + LISTEN_MS);
+    const sinceMs = this.clock.monotonic() - FOREIGN_AFTER_MS;
+    return [...this.#stayingMs].some(([host, heardMs]) => host !== name && heardMs > sinceMs);
+  }
+
+  /**
+   * Waits for as long as other hosts hold leases, but none is heard. `onWait` is called once, when they are too long
+   * alive to be hosts that have just died.
+   */
+  async waitForHosts(
+    name: string,
+    leases: Pick<HostLeases, 'listLive'>,
+    onWait: (hosts: readonly string[]) => void,
+  ): Promise<void> {
+    let reportAtMs = this.clock.monotonic() + FOREIGN_AFTER_MS;
+    while (this.#heard.size === 0) {
+      const others = (await leases.listLive()).map(hostOf).filter((host) => host !== name);
+      if (others.length === 0) return;
+      if (this.clock.monotonic() >= reportAtMs) {
+        reportAtMs = Number.POSITIVE_INFINITY;
+        onWait(others);
+      }
+      await sleep(this.clock, limits.leaseCheckIntervalMs);
+    }
   }
 
   /** Returns the announcements of this store's hosts. Throws StoreUnusableError if only other hosts are heard. */

@@ -104,6 +104,9 @@ export function runHost(options: HostOptions): Promise<void> {
   });
 }
 
+const describeUnheardHosts = (hosts: readonly string[]): string =>
+  `Waiting for the hosts ${hosts.join(', ')}, which use this store but cannot be reached over NATS: check --bus, and the routes between the NATS servers.`;
+
 /**
  * Connects and joins the cluster. Returns what a gateway in the same process can share; `isWatched` is true if there is
  * one.
@@ -142,7 +145,7 @@ export async function startHostProcess(
   const untraced = chaos?.bus ?? nats;
   const bus = tracing?.traceBus(untraced) ?? untraced;
   const incarnation = formatIncarnation(name, Buffer.from(context.random.bytes(8)).toString('hex'));
-  const store = await openStore(options, { incarnation }, context);
+  const store = await openStore(options, { incarnation }, context, () => joinCheck.hearsOthers(name));
   context.cleanups.push(() => store.close());
   const layout = await followLayout(store, context);
   await retryUntilAvailable(context, () => recordChaos(store, options));
@@ -162,8 +165,12 @@ export async function startHostProcess(
   const { containment, incidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
   const ports = { ...context, bus, store, layout, incarnation, tracing, containment };
   const settings = matchingSettingsOf(options, scheduler);
+  const onWait = (hosts: readonly string[]): void => context.progress.print(describeUnheardHosts(hosts));
+  await retryUntilAvailable(context, () => joinCheck.waitForHosts(name, leases, onWait));
   const peers = await retryUntilAvailable(context, () => joinCheck.findPeers(leases)).finally(() => joinCheck.stop());
   for (const warning of describeMismatches(settings, peers)) context.progress.print(warning);
+  if (peers.some(({ host, isLeaving }) => host === name && !isLeaving))
+    context.progress.print(`Warning: another host is running as ${name}. Give each host its own --name.`);
   const announced = { settings, lacksSubscriptions: () => nats.lacksSubscriptions() };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched, ...announced });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);

@@ -17,6 +17,7 @@ export async function openStore(
   options: ClusterOptions,
   context: { readonly incarnation: string; readonly readOnly?: boolean },
   ports: ProcessPorts,
+  hasPeers?: () => Promise<boolean>,
 ): Promise<RedisStore> {
   const settings = storeSettings(options);
   const { clock, random, logger } = ports;
@@ -39,7 +40,9 @@ export async function openStore(
   let store = home;
   try {
     store = await retryUntilAvailable(ports, () => routeWhenNeeded(home, route, clock));
-    return await retryUntilAvailable(ports, () => encryption.wrap(store, { clock, random, logger, readOnly }));
+    return await retryUntilAvailable(ports, () =>
+      encryption.wrap(store, { clock, random, logger, readOnly, hasPeers }),
+    );
   } catch (error) {
     await store.close();
     throw error;

@@ -494,6 +494,20 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'true',
   },
   {
+    name: 'a host joins although it hears none of the hosts of its store',
+    module: 'runtime/shards/join-check.js',
+    test: 'unit/runtime/shards/join-check',
+    find: 'others.length === 0',
+    replace: 'true',
+  },
+  {
+    name: 'a host encrypts with a key that the running hosts lack',
+    module: 'runtime/snapshots/encryption/recorded-keys.js',
+    test: 'unit/runtime/snapshots/encryption/open-encryption',
+    find: 'ring.writers.every(isKnown)',
+    replace: 'true',
+  },
+  {
     name: 'a host joins hosts that use another store',
     module: 'runtime/shards/join-check.js',
     test: 'unit/runtime/shards/join-check',

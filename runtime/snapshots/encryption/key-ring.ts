@@ -82,6 +82,11 @@ export class KeyRing {
     return this.rules.flatMap(({ keys }) => keys).map(({ prefix, fingerprint }) => ({ prefix, fingerprint }));
   }
 
+  /** The keys that encrypt. */
+  get writers(): readonly KeyIdentity[] {
+    return this.rules.flatMap(({ writer }) => writer ?? []);
+  }
+
   /** Returns why objects of the type cannot be written, or undefined if they can. */
   writeBlocker(type: string): string | undefined {
     return this.#keysFor(type).writer?.writeBlocker?.();

@@ -8,7 +8,7 @@ import type { Random } from '../../process/random.js';
 import type { SnapshotStore } from '../snapshot-store.js';
 import { encryptedStore } from './encrypted-store.js';
 import type { EncryptionRule } from './encryption-configuration.js';
-import { checkRecordedKeys, recordKeys } from './recorded-keys.js';
+import { assertOthersCanDecrypt, checkRecordedKeys, recordKeys } from './recorded-keys.js';
 import { KeyRing, type MissingKeyError } from './key-ring.js';
 import type { KeyServices, OpenKeyService } from './kms/key-services.js';
 import { reencryptRecords } from './secret-records.js';
@@ -27,6 +27,8 @@ export interface EncryptionPorts {
   readonly logger: Logger;
   /** If true, the store's records are not updated. */
   readonly readOnly?: boolean;
+  /** Whether other hosts are running on the store. */
+  readonly hasPeers?: (() => Promise<boolean>) | undefined;
   /** Overrides how a KMS plugin is reached. The default is gRPC on its socket. */
   readonly keyService?: OpenKeyService;
 }
@@ -87,6 +89,7 @@ class Encryption {
     this.#text = file?.read() ?? '';
     const ring = await this.#createRing(file?.parse(this.#text) ?? []);
     await checkRecordedKeys(store, ring, file?.name, ports.readOnly);
+    if (ring.writers.length > 0 && (await ports.hasPeers?.())) await assertOthersCanDecrypt(store, ring);
     await this.#use(ring);
     if (file) this.#scheduleReload(file);
   }

@@ -2,7 +2,7 @@
  * Records in the store which keys may have encrypted its data, so that a missing key is detected at startup, before
  * anything is served or written.
  */
-import { type SnapshotStore, StoreUnusableError } from '../snapshot-store.js';
+import { type SnapshotStore, StoreUnavailableError, StoreUnusableError } from '../snapshot-store.js';
 import { keysRecord } from './is-encrypted.js';
 import type { KeyRing, KeyIdentity } from './key-ring.js';
 import { secretRecords } from './secret-records.js';
@@ -26,6 +26,20 @@ export async function recordKeys(store: SnapshotStore, keys: readonly KeyIdentit
   const recorded = await readRecordedKeys(store);
   const fresh = keys.filter((key) => !recorded.some((known) => isSame(key, known)));
   if (fresh.length > 0) await write(store, [...recorded, ...fresh]);
+}
+
+/**
+ * Call while other hosts run. They have recorded all their keys, so they could not read what another key encrypts. A KMS
+ * key that has been rotated is no obstacle, because they fetch it from the KMS. Throws StoreUnavailableError.
+ */
+export async function assertOthersCanDecrypt(store: SnapshotStore, ring: KeyRing): Promise<void> {
+  const recorded = await readRecordedKeys(store);
+  const isKnown = (key: KeyIdentity): boolean =>
+    recorded.some((known) => isSame(key, known) || [key, known].every(({ prefix }) => prefix.includes(':kms:')));
+  if (ring.writers.every(isKnown)) return;
+  throw new StoreUnavailableError(
+    'the running hosts could not read what this --encryption-config encrypts: first list its key second on all hosts and gateways, or stop them all',
+  );
 }
 
 /**

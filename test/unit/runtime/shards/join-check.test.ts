@@ -8,7 +8,7 @@ const announcement = (incarnation: string, settings?: object) =>
   ({ kind: 'announced', host: 'a', incarnation, settings }) as HostAnnouncement;
 
 /** Time passes at once. `announce` is asked for each period of listening. */
-function findPeers(announce: (nowMs: number) => HostAnnouncement | undefined, live: string[]) {
+function aCheck(announce: (nowMs: number) => HostAnnouncement | undefined) {
   let nowMs = 0;
   let receive: (message: unknown, subject: string) => void;
   const clock = {
@@ -28,8 +28,24 @@ function findPeers(announce: (nowMs: number) => HostAnnouncement | undefined, li
     },
     roundTrip: async () => {},
   };
-  return new JoinCheck(bus, clock as unknown as Clock).findPeers({ listLive: async () => live });
+  return { check: new JoinCheck(bus, clock as unknown as Clock), clock };
 }
+
+const findPeers = (announce: Parameters<typeof aCheck>[0], live: string[]) =>
+  aCheck(announce).check.findPeers({ listLive: async () => live });
+
+test('a host waits, and says so once, while it hears none of the hosts of its store', async (t) => {
+  const waitOf = async (liveAt: (nowMs: number) => string[]) => {
+    const { check, clock } = aCheck((nowMs) => (nowMs >= 60_000 ? announcement('a~1') : undefined));
+    const reports: unknown[] = [];
+    const leases = { listLive: async () => liveAt(clock.monotonic()) };
+    await check.waitForHosts('b', leases, (hosts) => reports.push(hosts));
+    return [clock.monotonic(), ...reports];
+  };
+  t.deepEqual(await waitOf(() => ['a~1']), [60_000, ['a']]);
+  t.deepEqual(await waitOf((nowMs) => (nowMs < 2_000 ? ['a~1'] : [])), [2_000], 'the other host has died');
+  t.deepEqual(await waitOf(() => ['b~0']), [0], 'the lease is that of its predecessor');
+});
 
 test('a host joins alone, or beside hosts that have a lease in its store', async (t) => {
   t.deepEqual(await findPeers(() => undefined, []), []);

@@ -37,10 +37,11 @@ class Stage {
     t.teardown(() => this.raw.close());
   }
 
-  start(keys?: string): Promise<SnapshotStore> {
+  start(keys?: string, hasPeers = false): Promise<SnapshotStore> {
     this.text = keys ?? '';
     const file = { name: 'FILE', read: () => this.text, parse: rulesOf };
     const ports = {
+      hasPeers: async () => hasPeers,
       clock: this.clock,
       random: new SystemRandom(),
       logger: { ...silentLogger, warn: (_: object, message: string) => void this.warnings.push(message) },
@@ -139,4 +140,13 @@ test('a configuration that becomes invalid at runtime is ignored, with one warni
   t.deepEqual(stage.warnings, ['failed to reload the encryption configuration; keeping the current one']);
   await revisionOf(store, put(token, 'a', 0), 'secrets');
   t.is(await stage.keyOf('a'), 'key1');
+});
+
+test('a host does not encrypt with a key that the running hosts lack', async (t) => {
+  const stage = new Stage(t);
+  const refusal = { message: /running hosts could not read/ };
+  await t.throwsAsync(stage.start('key1', true), refusal);
+  t.false(await isEncrypted(stage.raw));
+  for (const step of ['- key1', 'key1 -', 'key1 key2', 'key2 key1']) await stage.start(step, true);
+  await t.throwsAsync(stage.start('key3 key2 key1', true), refusal);
 });
