@@ -89,7 +89,13 @@ export class GatewayCore {
     const address = () => this.#address;
     const served = { aggregator, offered: options.offered, metricsRoutes };
     const discovery = new Discovery(catalog, version, health, this.metrics, address, options.tokens, served);
-    const deps = { ...rest, post, watches: this.watches, authorizer: authorizer ?? new AllowAuthenticated() };
+    const deps = {
+      ...rest,
+      post,
+      watches: this.watches,
+      authorizer: authorizer ?? new AllowAuthenticated(),
+      findHostFailure: () => healthChecks?.find(({ name }) => name === 'hosts')?.failure(),
+    };
     const { caches, userRegistry } = options;
     const readRegistry = () =>
       userRegistry ? userRegistry.entry : caches.loaded(USER_REGISTRY.type)?.get(USER_REGISTRY.key);

@@ -75,6 +75,8 @@ export interface GatewayDependencies extends Contained {
   readonly records?: Pick<SnapshotStore, 'getRecord'> | undefined;
   /** Reaches nodes for the queries below `/troupe/v1`; 404 without. */
   readonly nodeStreams?: Pick<Bus, 'openStream'> | undefined;
+  /** Returns why this gateway cannot reach all hosts. */
+  readonly findHostFailure?: (() => string | undefined | Promise<string | undefined>) | undefined;
   /** GET /troupe/v1/findings; 404 without. */
   readonly readSecuritySettings?: (() => Promise<SecuritySettings>) | undefined;
   /** Reaches hosts for `/troupe/v1/hosts`, `actors` and `faults`; 404 without. */

@@ -16,6 +16,7 @@ const UNSERVED = 'OnlyPodsAreConnected';
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 const REFUSED = '; external IPs are not routed where the control plane listens: ';
 const UNDELIVERED = '; the network does not deliver these load balancer addresses: ';
+const LOST = '; stacks publish ports on addresses that the node no longer has: ';
 const AT = ' at ';
 
 /** An entry of `taken` for an external IP, such as `6443/TCP at 192.0.2.1`. */
@@ -31,16 +32,19 @@ export interface NetworkCondition {
 
 /**
  * `taken` lists the ports, such as `80/TCP`, that Services cannot use on the node's own address. It is undefined if the
- * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain.
+ * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain, and
+ * `lost` the addresses of stacks' ports that it lacks.
  */
 export function toNetworkCondition(
   taken: readonly string[] | undefined,
   undelivered: readonly string[] = [],
+  lost: readonly string[] = [],
 ): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
   const { refused, ports } = Object.groupBy(taken, (entry) => (entry.includes(AT) ? 'refused' : 'ports'));
   const exceptions =
     (undelivered.length > 0 ? UNDELIVERED + undelivered.join(', ') : '') +
+    (lost.length > 0 ? LOST + lost.join(', ') : '') +
     (refused ? REFUSED + refused.join(', ') : '') +
     (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
   return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
@@ -50,8 +54,9 @@ export function toNetworkCondition(
 export const toServicesCondition = (
   taken: readonly string[] | undefined,
   undelivered?: readonly string[],
+  lost?: readonly string[],
 ): NetworkCondition => ({
-  ...toNetworkCondition(taken, undelivered),
+  ...toNetworkCondition(taken, undelivered, lost),
   type: SERVICES_CONDITION,
   status: taken ? 'True' : 'False',
   ...(!taken && { message: 'Troupe does not route Service addresses on this node' }),
@@ -77,6 +82,8 @@ export function refusedEndpointsOf(node: Node): readonly { readonly port: string
 }
 
 export const undeliveredAddressesOf = (node: Node): readonly string[] => listAfter(UNDELIVERED, node);
+
+export const lostAddressesOf = (node: Node): readonly string[] => listAfter(LOST, node);
 
 const listAfter = (words: string, node: Node): readonly string[] =>
   servedMessageOf(node)?.split(words)[1]?.split(';')[0]?.split(', ') ?? [];

@@ -178,7 +178,7 @@ export async function startRealMachine(
       podsMaxOf(totalmem()),
       (deps.isMultiNode || external) && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY,
     ),
-    network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered),
+    network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered, hostPorts?.lost),
     ingressProxyCondition: () => ingressProxy.condition,
     dataPathCondition: () => address.problem ?? dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
@@ -262,6 +262,7 @@ export async function startRealMachine(
     options,
   });
   damage.sendTo(agent);
+  hostPorts?.onLostChange(() => agent.statusChanged());
   if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
   dns?.serveFrom(
     agent.feeds,

@@ -1,7 +1,11 @@
 /** Finds the Services and NetworkPolicies that nodes do not implement as written. */
 import { compilePolicy, type NetworkPolicy } from '../../../networking/policies/compile-policy.js';
 import { portText } from '../../../networking/services/frontends.js';
-import { refusedEndpointsOf, undeliveredAddressesOf } from '../../../networking/services/node-network-condition.js';
+import {
+  lostAddressesOf,
+  refusedEndpointsOf,
+  undeliveredAddressesOf,
+} from '../../../networking/services/node-network-condition.js';
 import { findSizeProblem, isTooLargeWith } from '../../../networking/services/service-size.js';
 import { endpointSliceFeed, type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
@@ -16,6 +20,14 @@ export function findInNetworkPolicy(object: KubeObject): Finding[] {
   if (!problem) return [];
   const cause = `Its pods are isolated, and ${problem}.`;
   return [{ reason: 'NetworkPolicyTooLarge', sinceMs: timeOr(object), cause, advice: 'Use fewer peers or ports.' }];
+}
+
+export function findLostAddresses(node: KubeObject): Finding[] {
+  const addresses = lostAddressesOf(node as Node);
+  if (addresses.length === 0) return [];
+  const cause = `A stack publishes ports on ${addresses.join(', ')}, which the node no longer has.`;
+  const advice = "Restore the address, or change the Compose file's ports and deploy it again.";
+  return [{ reason: 'PublishedAddressLost', sinceMs: timeOr(node), cause, advice }];
 }
 
 export function findUnservedService(object: KubeObject): Finding[] {

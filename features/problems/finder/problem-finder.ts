@@ -19,6 +19,7 @@ import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
 import { StoreServerReports } from './store-server-reports.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
+import { type FindHostFailure, findUnreachableHosts } from './unreachable-hosts.js';
 import { UnknownVolumes } from './unknown-volumes.js';
 import { UnmigratedObjects } from './unmigrated-objects.js';
 import { findUnplacedObjects } from './unplaced-objects.js';
@@ -31,6 +32,7 @@ export interface ProblemFinderDependencies extends ContainmentSources {
   readonly clock: Clock;
   /** Without it, volumes are not measured. */
   readonly bus?: Pick<Bus, 'openStream'> | undefined;
+  readonly findHostFailure?: FindHostFailure | undefined;
 }
 
 /** Parsing this many objects takes about 10 ms, after which other requests get their turn. */
@@ -118,7 +120,8 @@ export class ProblemFinder {
       await findFleetFaults(scope, nowMs),
       await this.#storeServers.findUnreachable(scope, nowMs),
     ];
-    return ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
+    const all = ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
+    return [...all, ...(await findUnreachableHosts(this.deps.findHostFailure, scope, nowMs))];
   }
 
   /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */

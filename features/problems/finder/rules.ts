@@ -15,7 +15,7 @@ import { findInPod } from './pod-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
 import { findInStatefulSet, findReplicaFailure } from './workload-findings.js';
-import { findInNetworkPolicy, findUnservedService } from './network-findings.js';
+import { findInNetworkPolicy, findLostAddresses, findUnservedService } from './network-findings.js';
 import { findInFormerMachine, findInWorkerRollout, isFormerMachine, isWorkerRollout } from './machine-findings.js';
 import { findInBackupPolicy, findInTransfer, findInVolumeBackup } from './backup-findings.js';
 
@@ -52,7 +52,7 @@ const findInReplicaSet = (set: KubeObject): Finding[] => [...findReplicaFailure(
 
 /** Nodes come first, because a failed node explains its pods. Pods explain their owners, so they come next. */
 export const rules: readonly Rule[] = [
-  { type: 'nodes', find: (node) => [...findInNode(node), ...findOutage(node)] },
+  { type: 'nodes', find: (node) => [...findInNode(node), ...findOutage(node), ...findLostAddresses(node)] },
   { type: 'pods', find: (pod) => [...findInPod(pod as Pod), ...findFaults(pod as Pod)] },
   { type: 'deployments.apps', find: withPropagation(findInDeployment) },
   {

@@ -33,6 +33,8 @@ export class NftHostPorts implements HostPorts {
   #isStopped = false;
   #published: readonly RelayedPort[] = [];
   #relays: readonly [four: LoopbackRelay, six: LoopbackRelay] | undefined;
+  #lost: readonly string[] = [];
+  #onLostChange: (() => void) | undefined;
 
   constructor(
     private readonly table: string,
@@ -41,13 +43,22 @@ export class NftHostPorts implements HostPorts {
     private readonly isAbsent: (address: string) => Promise<boolean> = isAbsentAddress,
   ) {}
 
+  /** The addresses on which stacks publish ports, and which the node lacked when the rules were last loaded. */
+  get lost(): readonly string[] {
+    return this.#lost;
+  }
+
+  onLostChange(listener: () => void): void {
+    this.#onLostChange = listener;
+  }
+
   async assertFree(ports: readonly PortMapping[]): Promise<void> {
     for (const port of ports) {
       const name = `${port.hostPort}/${port.protocol}`;
       if (hostIpOf(port) === undefined)
         throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is not a valid IP address`);
-      const [hostIP] = addressesOf(port, []);
-      if (port.relaysLoopback && hostIP !== undefined && (await this.isAbsent(hostIP)))
+      const [hostIP] = await this.#findAbsent([port]);
+      if (hostIP !== undefined)
         throw new Error(
           `hostPort ${name}: this node does not have the address ${hostIP}: use one of its addresses, or none`,
         );
@@ -108,6 +119,7 @@ export class NftHostPorts implements HostPorts {
     const again = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
     await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${again}${portTableText(this.table, open)}\n` : again);
     await this.#relay(open);
+    await this.#updateLost(open);
     if (open.length === 0) return;
     await allowLocalhostAccess(open);
     await deleteStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>
@@ -116,6 +128,21 @@ export class NftHostPorts implements HostPorts {
         'failed to delete conntrack entries; UDP clients of a hostPort may still be sent to its previous pod',
       ),
     );
+  }
+
+  /** Only for stacks' ports, because other pods may wait for a floating address, as in Kubernetes. */
+  async #findAbsent(ports: readonly PortMapping[]): Promise<string[]> {
+    const wanted = new Set(ports.flatMap((port) => (port.relaysLoopback ? addressesOf(port, []) : [])));
+    const absent: string[] = [];
+    for (const address of wanted) if (await this.isAbsent(address)) absent.push(address);
+    return absent.sort();
+  }
+
+  async #updateLost(open: readonly OpenPorts[]): Promise<void> {
+    const lost = await this.#findAbsent(open.flatMap(({ ports }) => ports));
+    if (deepEqual(lost, this.#lost)) return;
+    this.#lost = lost;
+    this.#onLostChange?.();
   }
 
   async #relay(open: readonly OpenPorts[]): Promise<void> {

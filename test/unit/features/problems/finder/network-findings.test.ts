@@ -5,6 +5,7 @@ import {
   toNetworkCondition,
 } from '../../../../../networking/services/node-network-condition.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
+import { findLostAddresses } from '../../../../../features/problems/finder/network-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import type { Node } from '../../../../../schemas/meta/object.js';
 import { startStage } from '../../../../harness/stage/stage.js';
@@ -53,4 +54,17 @@ test('Services and NetworkPolicies that nodes do not implement are problems, and
     'NetworkPolicyTooLarge large',
     'ServiceTooLarge large',
   ]);
+});
+
+test("a stack's address that the node has lost is a problem, and hides nothing else in the condition", (t) => {
+  const nodeWith = (lost: string[]) => {
+    const condition = toNetworkCondition(['22/TCP'], [], lost);
+    return {
+      metadata: { name: 'n', creationTimestamp: '2027-01-01T00:00:00Z' },
+      status: { conditions: [{ type: 'NetworkUnavailable', ...condition }] },
+    } as Node;
+  };
+  t.deepEqual(findLostAddresses(nodeWith([])), []);
+  t.regex(findLostAddresses(nodeWith(['192.0.2.9']))[0]!.cause, /on 192\.0\.2\.9, which/);
+  t.deepEqual(takenPortsOf(nodeWith(['192.0.2.9'])), ['22/TCP']);
 });
