@@ -9,6 +9,7 @@ import { type AddedServer, HOME, type StoreMap, updateMap } from '../../runtime/
 import { SCALE_OUT_FORMAT } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { checkOldAddress } from '../failover/old-address.js';
+import { findOtherData } from './other-clusters.js';
 import { copyUsers } from './server-users.js';
 import type { StoreOptions } from './store-access.js';
 import { type StoreSession, withStoreSession } from './store-session.js';
@@ -142,20 +143,23 @@ export function removeServer(name: string, flags: StoreOptions): Promise<string>
       if (isInMove(now, name)) throw new Error(`${now.move!.type} is being moved to ${now.move!.to}: try again later`);
       return { ...now, servers: now.servers.filter((each) => each.name !== name) };
     });
-    const sharer = await findSharer(session, name);
-    const advice = sharer ? `Keep its Redis running, which also serves ${sharer}` : 'You can stop it';
-    return `Removed store server ${name}. ${advice}.\n`;
+    return `Removed store server ${name}. ${await adviseOnStopping(session, name)}.\n`;
   });
 }
 
-/** Another store server that is a database of the same Redis process. */
-async function findSharer({ map, server }: StoreSession, name: string): Promise<string | undefined> {
+/** Another store server may be a database of the same Redis process. */
+async function adviseOnStopping({ map, server, options }: StoreSession, name: string): Promise<string> {
   const runIdOf = async (one: string): Promise<string> => (await server(one).store.reader()).runId;
   const own = await runIdOf(name).catch(() => undefined);
-  if (own === undefined) return undefined;
-  for (const other of [HOME, ...map.servers.map((each) => each.name)])
-    if (other !== name && (await runIdOf(other).catch(() => undefined)) === own) return other;
-  return undefined;
+  const unknown: string[] = [];
+  for (const other of [HOME, ...map.servers.map((each) => each.name)].filter((each) => each !== name)) {
+    const runId = await runIdOf(other).catch(() => undefined);
+    if (runId === undefined) unknown.push(other);
+    else if (runId === own) return `Keep its Redis running, which also serves ${other}`;
+  }
+  if (own !== undefined) unknown.push(...(await findOtherData(await server(name).store.reader(), options.cluster)));
+  if (unknown.length === 0) return 'You can stop it';
+  return `Before you stop it, check that its Redis does not also serve ${unknown.join(', ')}`;
 }
 
 const isInMove = ({ move }: StoreMap, name: string): boolean => move?.from === name || move?.to === name;

@@ -6,6 +6,7 @@ import { DISK_REFUSAL, refusesForDisk } from '../../../runtime/snapshots/redis/d
 import { isLowOnMemory } from '../../../runtime/snapshots/redis/memory-watch.js';
 import type { ServerInfo } from '../../../runtime/snapshots/redis/server-info.js';
 import { HOME } from '../../../runtime/snapshots/servers/store-map.js';
+import type { StoreServer } from '../../../runtime/snapshots/servers/store-server.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
 
@@ -50,6 +51,14 @@ async function readStatus({ home, map, server }: StoreSession, name: string, url
     const info = await link.probe();
     const facts = { name, url, types, usedBytes: info.usedBytes };
     if (await refusesForDisk(link, info)) return { ...facts, status: 'Unavailable', message: DISK_REFUSAL };
+    const lost = await findLostTypes(
+      server(name),
+      types.filter((type) => type !== map.move?.type),
+    );
+    if (lost.length > 0) {
+      const message = `it has no complete copy of ${lost.join(', ')}, because a server has lost data: restore a backup`;
+      return { ...facts, status: 'Unavailable', message };
+    }
     const problem = findWriteProblem(info);
     if (problem) return { ...facts, ...problem };
     if (await hasSameUsers(await home.store.reader(), link, home.cluster)) return { ...facts, status: 'Ready' };
@@ -58,6 +67,12 @@ async function readStatus({ home, map, server }: StoreSession, name: string, url
   } catch (error) {
     return { name, url, types, status: 'Unavailable', message: (error as Error).message };
   }
+}
+
+/** The map names a server that has given a type away if the home server has lost a later move. */
+async function findLostTypes(server: StoreServer, types: readonly string[]): Promise<string[]> {
+  const marks = await Promise.all(types.map((type) => server.mark(type)));
+  return types.filter((_, index) => marks[index]!.state === 'gone');
 }
 
 function findWriteProblem(info: ServerInfo): Pick<ServerStatus, 'status' | 'message'> | undefined {
