@@ -1,7 +1,7 @@
 /** Cordons nodes and evicts their pods, as `kubectl drain` does. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
-import { keyOfObject, type Pod } from '../../schemas/meta/object.js';
+import { controllerOf, keyOfObject, type Pod } from '../../schemas/meta/object.js';
 import { evictionOf, hasFinished, staysOnNode } from '../../schemas/workloads/drain-rules.js';
 import type { Progress } from '../../server/process/progress.js';
 
@@ -36,6 +36,19 @@ export async function evictAllPods(nodes: readonly string[], client: ClusterClie
     if (Date.now() - reportedMs < reportIntervalMs) continue;
     reportedMs = Date.now();
     progress.print(`  waiting for ${left.map(keyOfObject).join(', ')} (${reason})`);
+  }
+}
+
+/**
+ * For nodes that have been removed for good. The garbage collector would wait a minute for them to register again. Only
+ * pods of ReplicaSets are deleted, because the others may not run twice.
+ */
+export async function replaceReplicas(nodes: readonly string[], client: ClusterClient): Promise<void> {
+  for (const pod of await podsToEvict(nodes, client)) {
+    if (controllerOf(pod)?.kind !== 'ReplicaSet') continue;
+    await client
+      .json('DELETE', `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}`)
+      .catch(ignoreNotFound);
   }
 }
 

@@ -15,6 +15,10 @@ export function secondWaveOf(machines: readonly MachineRecord[]): ReadonlySet<st
 }
 
 /** Resolves when this machine may apply a change that the control plane has just sent to all workers. */
-export async function waitForWave(directory: Pick<FleetDirectory, 'readSettings'>, clock: Clock): Promise<void> {
-  if (directory.readSettings().isSecondWave) await sleep(clock, SECOND_WAVE_MS);
+export async function waitForWave(
+  directory: Pick<FleetDirectory, 'readSettings'>,
+  clock: Clock,
+  signal?: AbortSignal,
+): Promise<void> {
+  if (directory.readSettings().isSecondWave) await sleep(clock, SECOND_WAVE_MS, signal);
 }

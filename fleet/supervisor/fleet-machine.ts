@@ -93,6 +93,7 @@ export class FleetMachine {
   readonly #storeUsers: StoreUserSync;
   readonly #health: OwnHealth;
   readonly #repairs = new AbortController();
+  readonly #waves = new AbortController();
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
 
@@ -117,6 +118,7 @@ export class FleetMachine {
       this.#isStopping = true;
       this.#standing?.abort();
       this.#repairs.abort();
+      this.#waves.abort();
       this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
@@ -345,7 +347,8 @@ export class FleetMachine {
 
   async #reconcileInWave(): Promise<void> {
     const change = ++this.#centralChanges;
-    await waitForWave(this.directory, this.context.clock);
+    await waitForWave(this.directory, this.context.clock, this.#waves.signal).catch(() => {});
+    if (this.#isStopping) return;
     // Otherwise the first wave is restarting again, and the later change applies this one too.
     if (change === this.#centralChanges) await this.#reconcile();
   }

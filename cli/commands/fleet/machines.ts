@@ -13,6 +13,8 @@ import { createJoinToken, type TokenOptions, tokenContextOf } from '../../../fle
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
 import { setNonVotingLeaving, waitUntilDrained } from '../../../fleet/maintenance/drain-non-voting.js';
 import { type AbandonOptions, confirmAbandon } from '../../../fleet/maintenance/local-claims.js';
+import { replaceReplicas } from '../../../fleet/maintenance/evict-pods.js';
+import { nodesOf } from '../../../schemas/fleet/machine-record.js';
 import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
 import {
   assertOwnCluster,
@@ -122,6 +124,8 @@ export async function removeMachine(name: string, options: GuardOptions & Abando
         .catch((error: Error) => stderr.line(`Warning: ${error.message}.`));
     }
     await records.deleteMachine(name, Date.now());
+    // A role that manages machines need not include pods.
+    await replaceReplicas(nodesOf(machine), client).catch(() => stderr.line('Its pods are replaced in a minute.'));
     return machine;
   });
   if (!removed) return;

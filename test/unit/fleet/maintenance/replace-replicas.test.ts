@@ -1,0 +1,13 @@
+import test from 'ava';
+import { replaceReplicas } from '../../../../fleet/maintenance/evict-pods.js';
+
+test("of a removed node's pods, only those of ReplicaSets are deleted at once", async (t) => {
+  const items = ['ReplicaSet', 'StatefulSet', 'Job', undefined].map((kind) => ({
+    metadata: { namespace: 'shop', name: String(kind), ownerReferences: kind && [{ kind, controller: true }] },
+    spec: {},
+  }));
+  const requests: string[] = [];
+  const client = { get: async () => ({ items }), json: async (...words: string[]) => requests.push(words.join(' ')) };
+  await replaceReplicas(['m2'], client as never);
+  t.deepEqual(requests, ['DELETE /api/v1/namespaces/shop/pods/ReplicaSet']);
+});
