@@ -13,6 +13,8 @@ import type { StoreOptions } from './store-access.js';
 import { type StoreSession, withStoreSession } from './store-session.js';
 import { findType } from './type-name.js';
 
+/** A node's link reads its machine's record, which is a Secret, whenever it starts. */
+const NEEDED_BY_NODES = ['secrets'];
 const POLL_MS = 500;
 
 /** Idempotent. Returns the text to print. */
@@ -44,7 +46,8 @@ export function moveToServer(name: string, flags: StoreOptions & { readonly to: 
           `failed to move ${type} to ${to}: ${error.message}. Hosts complete or undo an interrupted move; check with \`${commandLine('store', ['list'])}\``,
         );
       });
-    return `${type} is now on ${to}.\n`;
+    const isCritical = target !== home && NEEDED_BY_NODES.includes(type);
+    return `${type} is now on ${to}.${isCritical ? ' While that server is down, nodes may start no new pods.' : ''}\n`;
   });
 }
 

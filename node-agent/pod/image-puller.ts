@@ -84,10 +84,11 @@ export async function ensureImage(
  * use, but only one of its tags.
  */
 async function findByIdInTag(services: ImageServices, pod: Pod, reference: string): Promise<ImageInfo | undefined> {
-  const id = /:([0-9a-f]{12})$/.exec(reference)?.[1];
-  if (id === undefined) return undefined;
+  const digits = /:([0-9a-f]{12})$/.exec(reference)?.[1];
+  if (digits === undefined) return undefined;
+  const id = `sha256:${digits}`;
   const image = await services.runtime.image(id);
-  return image?.id.startsWith(`sha256:${id}`) && (await grantAccess(services, pod, id, image)) ? image : undefined;
+  return image?.id.startsWith(id) && (await grantAccess(services, pod, id, image)) ? image : undefined;
 }
 
 /** A pause may have removed the previous container, and after a reboot only its saved status is left. */

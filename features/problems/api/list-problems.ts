@@ -36,7 +36,11 @@ export async function listProblems(call: QueryCall): Promise<ApiResponse> {
   };
   const finder = finders.get(deps) ?? new ProblemFinder({ ...deps, kinds: deps.catalog, bus: deps.nodeStreams });
   finders.set(deps, finder);
-  const { problems: all, forbidden } = await finder.find({ namespace, mayList });
+  const { problems: all, forbidden } = await finder.find({ namespace, mayList }).catch(async (error: unknown) => {
+    const problems = await finder.findStoreOutages({ namespace, mayList });
+    if (problems.length === 0) throw error;
+    return { problems, forbidden: [] };
+  });
   const shown = all.slice(0, PROBLEMS_MAX);
   const logged = new Set(shown.filter(({ log }) => log && logLines > 0).slice(0, LOGS_MAX));
   const problems = await Promise.all(

@@ -24,7 +24,7 @@ import { UnknownVolumes } from './unknown-volumes.js';
 import { UnmigratedObjects } from './unmigrated-objects.js';
 import { findUnplacedObjects } from './unplaced-objects.js';
 import { VolumeReports } from './volume-reports.js';
-import { findWaitingPods } from './waiting-pods.js';
+import { findPodsOfRemovedNodes, findWaitingPods } from './waiting-pods.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
@@ -99,7 +99,7 @@ export class ProblemFinder {
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
     for (const [entry, findings] of await findUnplacedObjects(scope, kinds))
       reports.push(...(await reportsOf(scope, entry, findings, nowMs)));
-    for (const [pod, finding] of await findWaitingPods(scope))
+    for (const [pod, finding] of [...(await findWaitingPods(scope)), ...(await findPodsOfRemovedNodes(scope))])
       reports.push(...(await reportsOf(scope, pod, [finding], nowMs)));
     for (const [crd, finding] of await this.#unmigrated.find(scope))
       reports.push(...(await reportsOf(scope, crd, [finding], nowMs)));
@@ -112,6 +112,17 @@ export class ProblemFinder {
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );
     return { problems: groupFindings(survey?.explainFullDisks(lasting) ?? lasting), forbidden: [...scope.forbidden] };
+  }
+
+  /** For when `find` has failed: returns the added store servers that are down, and so explain it. */
+  async findStoreOutages(query: ProblemQuery): Promise<FoundProblem[]> {
+    const { caches, kinds, clock } = this.deps;
+    const reports = await this.#storeServers.findUnreachable(new ProblemScope(caches, kinds, query), clock.now());
+    const withNote = ({ finding, ...report }: Report): Report => ({
+      ...report,
+      finding: { ...finding, cause: `${finding.cause} Other problems cannot be listed.` },
+    });
+    return groupFindings(reports.map(withNote));
   }
 
   /** A fleet's supervisors report a store server with more detail. */

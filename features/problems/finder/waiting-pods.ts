@@ -17,7 +17,7 @@ import {
 import { siteOfNode } from '../../../schemas/sites/site.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
-import { conditionWith, type Finding, sinceOf } from './finding.js';
+import { conditionWith, type Finding, sinceOf, timeOr } from './finding.js';
 import { outageAdviceOf } from './fault-findings.js';
 import type { ProblemScope } from './problem-scope.js';
 
@@ -121,4 +121,17 @@ export async function findWaitingPods(scope: ProblemScope): Promise<[CacheEntry,
     if (finding) found.push([entry, finding]);
   }
   return found;
+}
+
+/** The garbage collector leaves these for a minute, in case their node registers again. */
+export async function findPodsOfRemovedNodes(scope: ProblemScope): Promise<[CacheEntry, Finding][]> {
+  const nodes = await scope.load('nodes');
+  return (await scope.list('pods')).flatMap((entry): [CacheEntry, Finding][] => {
+    const { 'spec.nodeName': node, 'status.phase': phase } = entry.fields ?? {};
+    if (!node || phase !== 'Running' || nodes?.get(node) || entry.ties.deletionTimestamp) return [];
+    if (controllerOf({ metadata: entry.ties })?.kind === 'DaemonSet') return [];
+    const cause = `Its node ${node} has been removed, so the pod's status is outdated.`;
+    const advice = 'Wait a minute for its replacement, or delete the pod.';
+    return [[entry, { reason: 'NotReady', sinceMs: timeOr(entry.object), cause, advice }]];
+  });
 }

@@ -1,6 +1,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { findInContainer } from '../../../../../features/problems/finder/container-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import { findPodsOfRemovedNodes } from '../../../../../features/problems/finder/waiting-pods.js';
 import { findWaitingPods } from '../../../../../features/problems/finder/waiting-pods.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { RELEASE_TAINT } from '../../../../../schemas/kinds/core/node-failure.js';
@@ -133,4 +134,23 @@ test('a container that outages of its node have killed is not in a crash loop', 
   };
   t.deepEqual(reasonsWithSandboxFrom(4), []);
   t.deepEqual(reasonsWithSandboxFrom(1), ['CrashLoop']);
+});
+
+test('a pod that shows Running on a node that has been removed is a problem', async (t) => {
+  const entryOf = (pod: KubeObject) => ({
+    object: pod,
+    ties: pod.metadata,
+    fields: { 'spec.nodeName': 'a', 'status.phase': 'Running' },
+  });
+  const pods = [aPod('db', 'StatefulSet'), aPod('agent', 'DaemonSet')].map(entryOf);
+  const find = (...nodes: string[]) =>
+    findPodsOfRemovedNodes({
+      load: async () => new Map(nodes.map((name) => [name, {}])),
+      list: async () => pods,
+    } as never);
+  t.deepEqual(await find('a'), []);
+  t.deepEqual(
+    (await find('b')).map(([{ object }]) => object.metadata.name),
+    ['db'],
+  );
 });
