@@ -1,6 +1,7 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Condition, KubeObject, Pod } from '../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { isStopped, isStoppedByUser } from '../../schemas/stacks/service-actions.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
@@ -90,14 +91,20 @@ export async function listContainers(api: StackApi, stack: string): Promise<Cont
   return [...ofPods, ...withoutPods.map(summarizeWorkload)].sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1));
 }
 
-/** While a node's container runtime is down, its pods keep their last status, because they may have survived. */
+/** A site's node that is merely offline counts as working. */
+function isFailing({ metadata, status }: KubeObject): boolean {
+  const ready = conditionOf<Condition>(status?.conditions, 'Ready')?.status;
+  return ready === 'False' || (ready === 'Unknown' && metadata.labels?.[SITE_LABEL] === undefined);
+}
+
+/** While a node's container runtime is down or hangs, its pods keep their last status, because they may have survived. */
 async function listUnobservedPods(api: StackApi, selector: { readonly labelSelector: string }): Promise<Pod[]> {
   const unlessForbidden = (error: unknown): KubeObject[] => {
     if (!hasCode(error, 403)) throw error;
     return [];
   };
   const nodes = await api.listAll(['Node'], {}).catch(unlessForbidden);
-  const failing = nodes.filter(({ status }) => conditionOf<Condition>(status?.conditions, 'Ready')?.status === 'False');
+  const failing = nodes.filter(isFailing);
   if (failing.length === 0) return [];
   const names = new Set(failing.map(({ metadata }) => metadata.name));
   const pods = (await api.listAll(['Pod'], selector).catch(unlessForbidden)) as Pod[];

@@ -15,6 +15,7 @@ import type { ConfigSource, PodServices } from './pod-services.js';
 import { pullWithAnyAuth } from './pull-attempts.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { findPausedStatus } from './pod-pause.js';
+import { runtimeLabels } from './runtime-labels.js';
 import { StartError } from './start-error.js';
 import { platformOf } from '../../schemas/stacks/pod-settings.js';
 import { isSpare } from '../../schemas/kinds/pod/spares.js';
@@ -61,7 +62,7 @@ export async function ensureImage(
     return present;
   }
   if (policy === 'Never') {
-    const untagged = present ? undefined : await findByIdInTag(services, pod, reference);
+    const untagged = present ? undefined : await findUntagged(services, pod, reference, previous);
     if (untagged) return untagged;
     const message = `Container image "${reference}" is not present with pull policy of Never`;
     event('Warning', 'ErrImageNeverPull', message);
@@ -80,13 +81,18 @@ export async function ensureImage(
 }
 
 /**
- * A stack tags each image that it builds with the start of its ID. `docker image prune --all` keeps an image that is in
- * use, but only one of its tags.
+ * `docker image prune --all` keeps an image that is in use, but only one of its tags. Its ID is known from the previous
+ * container, or from the tag, which for an image that a stack has built is the start of the ID.
  */
-async function findByIdInTag(services: ImageServices, pod: Pod, reference: string): Promise<ImageInfo | undefined> {
+async function findUntagged(
+  services: ImageServices,
+  pod: Pod,
+  reference: string,
+  previous: ContainerState | undefined,
+): Promise<ImageInfo | undefined> {
   const digits = /:([0-9a-f]{12})$/.exec(reference)?.[1];
-  if (digits === undefined) return undefined;
-  const id = `sha256:${digits}`;
+  const id = previous?.labels[runtimeLabels.image] === reference ? previous.imageId : digits && `sha256:${digits}`;
+  if (!id) return undefined;
   const image = await services.runtime.image(id);
   return image?.id.startsWith(id) && (await grantAccess(services, pod, id, image)) ? image : undefined;
 }

@@ -23,7 +23,7 @@ function apiWithNode(ready: string): StackApi {
 test("a service is not shown as ready while its node's container runtime is down", async (t) => {
   t.like(await listStacks(apiWithNode('True')), [{ ready: 1 }]);
   t.like(await listContainers(apiWithNode('True'), 'shop'), [{ ready: true, status: 'running' }]);
-  t.like(await listStacks(apiWithNode('False')), [{ ready: 0 }]);
+  for (const ready of ['False', 'Unknown']) t.like(await listStacks(apiWithNode(ready)), [{ ready: 0 }]);
   t.like(await listContainers(apiWithNode('False'), 'shop'), [
     { ready: false, status: 'unknown: its node is not ready' },
   ]);

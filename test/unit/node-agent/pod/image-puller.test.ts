@@ -2,6 +2,7 @@ import test from 'ava';
 import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
 import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
+import { runtimeLabels } from '../../../../node-agent/pod/runtime-labels.js';
 import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
 import { PLATFORM } from '../../../../schemas/stacks/pod-settings.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
@@ -179,4 +180,23 @@ test("the service's image is pulled again if the node has it only for another pl
   for (const container of [main, { ...main, imagePullPolicy: 'Never' as const }, { name: 'debug', image: 'tools:1' }])
     await ensureImage(services as never, pod as never, container, new RestartBackOff());
   t.deepEqual(pulls, [['db:1', 'linux/amd64']]);
+});
+
+test('an image that is never pulled is found by its ID after a prune has removed its tag', async (t) => {
+  const id = `sha256:${'ab'.repeat(32)}`;
+  const ensure = (image: string, previous?: object, credentials?: string[]) => {
+    const services = {
+      event() {},
+      requiredCredentials: async () => credentials,
+      runtime: { image: async (name: string) => (id.startsWith(name) ? { id } : undefined) },
+    };
+    const container = { name: 'c', image, imagePullPolicy: 'Never' } as const;
+    const pod = { metadata: {}, spec: {} };
+    return ensureImage(services as never, pod as never, container, new RestartBackOff(), previous as never);
+  };
+  const ran = { imageId: id, labels: { [runtimeLabels.image]: 'shop:1' } };
+  t.like(await ensure('shop:abababababab'), { id });
+  t.like(await ensure('shop:1', ran), { id });
+  await t.throwsAsync(ensure('shop:2', ran), { message: /not present/ });
+  await t.throwsAsync(ensure('shop:abababababab', undefined, ["another team's login"]), { message: /not present/ });
 });

@@ -138,7 +138,7 @@ test('a container that outages of its node have killed is not in a crash loop', 
 
 test('a pod that shows Running on a node that has been removed is a problem', async (t) => {
   const entryOf = (pod: KubeObject) => ({
-    object: pod,
+    object: { metadata: { ...pod.metadata, creationTimestamp: '2027-01-01T00:00:00Z' } },
     ties: pod.metadata,
     fields: { 'spec.nodeName': 'a', 'status.phase': 'Running' },
   });
