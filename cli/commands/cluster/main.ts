@@ -19,6 +19,7 @@ import { stdout } from '../../../server/process/terminal.js';
 import { describeCluster } from '../../cluster/describe-clusters.js';
 import { requireLocal } from '../../cluster/require-cluster.js';
 import { ignoreCodes } from '../backup/list-items.js';
+import { readDeleted } from '../volume/find-deleted.js';
 
 type Kind = MembershipChange['kind'];
 
@@ -125,6 +126,13 @@ async function deleteClaims(claims: readonly string[], node: string, client: Clu
   );
 }
 
+async function describeTrash(name: string, client: ClusterClient): Promise<string[]> {
+  const { items, failures } = await readDeleted(client, undefined);
+  if (failures.some(({ node }) => node === name)) return ['any deleted volumes that it has'];
+  const own = items.filter(({ node }) => node === name);
+  return own.map(({ namespace, claim }) => `the data of ${namespace}/${claim}, which could still be undeleted`);
+}
+
 async function confirmLosses(
   name: string,
   claims: readonly string[],
@@ -134,6 +142,7 @@ async function confirmLosses(
   const pods = (await podsToEvict([name], client)).filter(isUnmanaged).map(keyOfObject);
   const losses = [
     ...claims.map((claim) => `the PersistentVolumeClaim ${claim} with its data`),
+    ...(await describeTrash(name, client)),
     ...pods.map((pod) => `the pod ${pod}, which has no controller`),
   ];
   if (losses.length === 0) return true;

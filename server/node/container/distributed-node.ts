@@ -94,7 +94,7 @@ export class DistributedNode {
   async #run(start: AgentStart, events: PartEvents, signal: AbortSignal): Promise<string> {
     const { containers } = this;
     const progress = { print: events.onLine };
-    if (!(await containers.findAddress())) await containers.remove(false);
+    if (!(await containers.findAddress())) await containers.discard();
     await containers.ensure(progress);
     this.address = await containers.findAddress();
     const { connection, ended } = await startNodeProcess(containers, 'distributed-agent', progress);

@@ -33,6 +33,7 @@ export class NodeContainers {
   /** The name of both the container and the volume. */
   readonly name: string;
   readonly #networkName: string;
+  readonly #holderName: string;
   /** Read once, because a checkout may be rebuilt while this process runs. */
   #files: Buffer | undefined;
 
@@ -46,6 +47,7 @@ export class NodeContainers {
     this.engine = new Engine(docker, clock);
     this.name = nodeContainerName(clusterId);
     this.#networkName = `${this.name}-network`;
+    this.#holderName = `${this.name}-volume`;
   }
 
   /** Starts what is not running, and copies this build of Troupe in. Idempotent. */
@@ -58,6 +60,7 @@ export class NodeContainers {
       if (!network?.State.Running) await this.#startNetwork();
       await engine.call((docker) => docker.createVolume({ Name: name, Labels: { [LABEL]: this.clusterId } }));
       await this.#startNode();
+      await removeForcibly(engine, this.#holderName);
       await removeOtherNodeImages(engine);
     }
     const files = (this.#files ??= packNodeFiles());
@@ -77,6 +80,7 @@ export class NodeContainers {
   /** Kills the node's processes and pods, and discards its network namespace. Idempotent. */
   async powerOff(): Promise<void> {
     const { engine } = this;
+    await this.#holdVolume();
     await removeForcibly(engine, this.name);
     // The stopped container tells `troupe down` that the node has a mount on the engine's machine.
     if (await this.findAddress()) await engine.call((docker) => docker.getContainer(this.#networkName).kill());
@@ -97,14 +101,32 @@ export class NodeContainers {
     await this.engine.call(() => exec.start({ Detach: true }));
   }
 
+  /** Removes what is left of a node that is off, so that it starts afresh. Idempotent. */
+  async discard(): Promise<void> {
+    for (const name of [this.name, this.#networkName]) await removeForcibly(this.engine, name);
+  }
+
   /** Idempotent. */
   async remove(withVolume: boolean): Promise<void> {
-    for (const name of [this.name, this.#networkName]) await removeForcibly(this.engine, name);
+    await this.discard();
+    await removeForcibly(this.engine, this.#holderName);
     if (withVolume) await this.engine.find((docker) => docker.getVolume(this.name).remove());
   }
 
   #inspect(name: string) {
     return this.engine.find((docker) => docker.getContainer(name).inspect());
+  }
+
+  /** `docker system prune --volumes` deletes a volume that no running container mounts. */
+  async #holdVolume(): Promise<void> {
+    if ((await this.#inspect(this.#holderName))?.State.Running) return;
+    await ensurePauseImage(this.engine);
+    const Mounts = [{ Type: 'volume' as const, Source: this.name, Target: VOLUME_MOUNT, ReadOnly: true }];
+    await this.#replace({
+      name: this.#holderName,
+      Image: PAUSE_IMAGE,
+      HostConfig: { NetworkMode: 'none', CapDrop: ['ALL'], LogConfig: NO_LOG, Mounts },
+    });
   }
 
   async #startNetwork(): Promise<void> {

@@ -148,6 +148,8 @@ async function powerOffNode({ user, docker }: UserMachine): Promise<void> {
   await until(readData, (text) => text === 'start\n', WAIT_MS);
   await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '10s');
   assert.deepEqual(await docker.listContainers({ filters: { label: ['io.troupe.node=node-3'] } }), []);
+  await docker.pruneContainers();
+  assert.deepEqual((await docker.listVolumes({ filters: { dangling: ['true'] } })).Volumes, []);
   await until(readData, (text) => text === 'start\n'.repeat(2), WAIT_MS);
   await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '5s');
   await until(readData, (text) => text === 'start\n'.repeat(3), WAIT_MS);
@@ -178,6 +180,19 @@ async function removeNode({ user, docker }: UserMachine): Promise<void> {
   const volumes = await countVolumes();
   assert.match(await user.troupe('down', '--purge', '--dry-run'), /Claims: default\/data\./);
   await assert.rejects(user.troupe('cluster', 'remove', 'node', 'node-3'), /default\/data.*nothing was changed/);
+  await user.troupe('k', 'delete', 'pod/db', 'pvc/data');
+  await until(
+    () => readItems(user, 'pv'),
+    (left) => left.length === 0,
+    WAIT_MS,
+  );
+  await assert.rejects(user.troupe('cluster', 'remove', 'node', 'node-3'), /default\/data, which could still be undel/);
+  await apply(user, databaseOn('node-3'));
+  await until(
+    () => readItems(user, 'pv'),
+    (created) => created.length === 1,
+    WAIT_MS,
+  );
   assert.match(await user.troupe('cluster', 'remove', 'node', 'node-3', '--yes'), /node\/node-3 removed/);
   assert.equal(await countVolumes(), volumes - 1);
   assert.doesNotMatch(await user.troupe('k', 'get', 'nodes'), /node-3/);
