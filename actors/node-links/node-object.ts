@@ -1,5 +1,6 @@
 /** Maintains one node's Node object and Lease from its agent's reports. */
 import type { ActorContext } from '../../runtime/actor/actor.js';
+import { sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { NotFoundError, StatusError } from '../../schemas/errors.js';
 import type { Node } from '../../schemas/meta/object.js';
@@ -17,6 +18,7 @@ import type { NodeSites } from './sites/node-sites.js';
 const REGISTER_AGAIN_AFTER_MS = 15_000;
 /** An agent in a site repeats an unchanged status only daily, and its heartbeats confirm it in between. */
 const STATUS_RENEWAL_MS = 3_600_000;
+const LEASE_WAIT_MS = 500;
 
 export class NodeObject {
   /** The latest status that the agent reported. */
@@ -26,6 +28,7 @@ export class NodeObject {
   /** When the status was last committed, or else when this link began. */
   #statusMs: number;
   #leaseMs = Number.NEGATIVE_INFINITY;
+  #isRenewing = false;
   #missingSinceMs: number | undefined;
 
   constructor(
@@ -138,13 +141,24 @@ export class NodeObject {
     return entry.object as Node;
   }
 
-  /** Ignores StatusErrors, because a failed renewal must not fail the heartbeat. */
+  /** Waits only briefly, because Leases may be on a store server that is down, and the node works without its own. */
   async #renew(node: Node): Promise<void> {
+    if (this.#isRenewing) return;
+    const timeout = new AbortController();
+    const waited = sleep(this.self.clock, LEASE_WAIT_MS, timeout.signal);
+    await Promise.race([this.#tryRenewal(node), waited]).finally(() => timeout.abort());
+  }
+
+  /** Ignores StatusErrors, because a failed renewal must not fail the heartbeat. */
+  async #tryRenewal(node: Node): Promise<void> {
+    this.#isRenewing = true;
     try {
       await renewLease(this.self.client, this.self.clock, node, this.sites.get(this.self.name));
       this.#leaseMs = this.self.clock.monotonic();
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
+    } finally {
+      this.#isRenewing = false;
     }
   }
 }
