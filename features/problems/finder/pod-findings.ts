@@ -113,14 +113,18 @@ function adviceForUnscheduled(message: string): string {
 }
 
 function findBlockedStart(pod: Pod): Finding[] {
+  const scheduledMs = sinceOf(pod, conditionWith(pod, 'PodScheduled', 'True'));
   const common = {
     reason: 'StartBlocked',
-    sinceMs: sinceOf(pod, conditionWith(pod, 'PodScheduled', 'True')),
+    // The pod may have run before its node rebooted.
+    sinceMs: Math.max(scheduledMs, sinceOf(pod, conditionWith(pod, 'Ready', 'False'))),
     cause: `Node ${pod.spec.nodeName} has not started the pod's containers.`,
   } as const;
   const slow: Finding = { ...common, graceMs: CREATING_GRACE_MS, advice: "Check the pod's Events and its node." };
-  if (conditionWith(pod, 'PodReadyToStartContainers', 'True')) return [slow];
-  const event = { reasons: ['FailedMount', 'FailedAttachVolume', 'FailedCreatePodSandBox'], isRequired: true };
+  // After a reboot, the sandbox is ready before the volumes are checked again.
+  const clearedBy = conditionWith(pod, 'PodReadyToStartContainers', 'True') ? ['Pulling', 'Pulled', 'Created'] : [];
+  const reasons = ['FailedMount', 'FailedAttachVolume', 'FailedCreatePodSandBox'];
+  const event = { reasons, clearedBy, isRequired: true };
   const advice = 'Create or repair what the Event names. The pod then starts by itself.';
   return [{ ...common, graceMs: PENDING_GRACE_MS, event, advice }, slow];
 }

@@ -107,7 +107,9 @@ export class DataPathMonitor {
       const { checks, notice } = await this.#trial.run(network, () => this.deps.probe(network));
       this.#notice ??= notice;
       if (notice !== undefined) this.deps.onFallback();
-      return { checks };
+      // A machine that joins again starts with its former pod CIDR, whose routes vanish when it gets the new one.
+      const pods = this.deps.network()?.pods ?? network.pods;
+      return pods === network.pods ? { checks } : await this.#probe();
     } catch (error) {
       return { checks: [], skipped: (error as Error).message.split('\n')[0] };
     }

@@ -1,6 +1,7 @@
 /** The problems that Events reveal or date. */
 import test, { type ExecutionContext } from 'ava';
 import { findInContainer } from '../../../../../features/problems/finder/container-findings.js';
+import { findInPod } from '../../../../../features/problems/finder/pod-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { ProblemScope } from '../../../../../features/problems/finder/problem-scope.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
@@ -71,4 +72,21 @@ test('a crash loop begins with its first back-off, across agents, but not with a
     record('BackOff', first, last, `Back-off restarting failed container ${name} in pod shop`);
   await Promise.all([backOff(55, 50), backOff(12, 8), backOff(6, 2), backOff(30, 1, 'app-2')]);
   t.is(formatTime(await scope().startOf(entry, finding!.beganWith!, finding!.sinceMs)), ago(12));
+});
+
+test('a volume that is missing after a reboot blocks its pod from then on, until the pod proceeds', async (t) => {
+  const { ago, scope, entry, record } = await aCluster(t);
+  const conditions = [
+    { type: 'PodScheduled', status: 'True', lastTransitionTime: ago(600) },
+    { type: 'PodReadyToStartContainers', status: 'True' },
+    { type: 'Ready', status: 'False', lastTransitionTime: ago(3) },
+  ];
+  const metadata = { creationTimestamp: ago(600) };
+  const [blocked] = findInPod({ metadata, spec: { nodeName: 'a', containers: [] }, status: { conditions } } as never);
+  const eventOf = () => scope().eventOf(entry, blocked!.event!, Date.parse(ago(0)));
+  t.is(blocked!.sinceMs, Date.parse(ago(3)));
+  await record('FailedMount', 3, 2, 'the path is missing');
+  t.is(await eventOf(), 'the path is missing');
+  await record('Pulling', 1, 1);
+  t.is(await eventOf(), undefined);
 });

@@ -122,3 +122,21 @@ test("a test pod takes neither a reserved address nor the last one, and does not
   t.deepEqual([borrow(), addresses.allocate()], ['10.200.0.5', '10.200.0.2']);
   t.deepEqual([borrow(), borrow(), addresses.allocate()], ['10.200.0.4', undefined, '10.200.0.3']);
 });
+
+test('a test during which the node gets another pod CIDR is repeated, and its failures are not reported', async (t) => {
+  const [clock, driver] = [new ManualClock(), await chooseDriver('nftables', async () => 'ipvs')];
+  const rules = { frontendAt: () => api };
+  const networkWith = (pods: string) => ({ driver, pods, services: '10.96.0.0/12', problem() {}, rules }) as never;
+  let network: TestedNetwork = networkWith('10.200.0.0/24');
+  const monitor = new DataPathMonitor({
+    clock,
+    network: () => network,
+    async probe({ pods }) {
+      network = networkWith('10.200.1.0/24');
+      return [{ target: 'pod', address: '', outcome: pods === network.pods ? 'passed' : 'failed' }];
+    },
+    onFallback() {},
+    onReport() {},
+  });
+  t.like((await monitor.test()).checks, [{ outcome: 'passed' }]);
+});
