@@ -97,7 +97,7 @@ function isFailing({ metadata, status }: KubeObject): boolean {
   return ready === 'False' || (ready === 'Unknown' && metadata.labels?.[SITE_LABEL] === undefined);
 }
 
-/** While a node's container runtime is down or hangs, its pods keep their last status, because they may have survived. */
+/** While a node's runtime is down or hangs, its pods keep their last status, because they may have survived. */
 async function listUnobservedPods(api: StackApi, selector: { readonly labelSelector: string }): Promise<Pod[]> {
   const unlessForbidden = (error: unknown): KubeObject[] => {
     if (!hasCode(error, 403)) throw error;
@@ -108,7 +108,8 @@ async function listUnobservedPods(api: StackApi, selector: { readonly labelSelec
   if (failing.length === 0) return [];
   const names = new Set(failing.map(({ metadata }) => metadata.name));
   const pods = (await api.listAll(['Pod'], selector).catch(unlessForbidden)) as Pod[];
-  return pods.filter(({ spec, status }) => status?.phase === 'Running' && names.has(spec.nodeName ?? ''));
+  const isActive = (pod: Pod): boolean => pod.status?.phase === 'Running' && !isTerminating(pod);
+  return pods.filter((pod) => isActive(pod) && names.has(pod.spec.nodeName ?? ''));
 }
 
 const orderOf = ({ service, createdAt, pod }: ContainerSummary): string => `${service} ${createdAt} ${pod}`;

@@ -157,7 +157,8 @@ async function adviseOnStopping({ map, server, options }: StoreSession, name: st
     if (runId === undefined) unknown.push(other);
     else if (runId === own) return `Keep its Redis running, which also serves ${other}`;
   }
-  if (own !== undefined) unknown.push(...(await findOtherData(await server(name).store.reader(), options.cluster)));
+  const findOthers = async (): Promise<string[]> => findOtherData(await server(name).store.reader(), options.cluster);
+  if (own !== undefined) unknown.push(...(await findOthers().catch(() => ['another cluster'])));
   if (unknown.length === 0) return 'You can stop it';
   return `Before you stop it, check that its Redis does not also serve ${unknown.join(', ')}`;
 }

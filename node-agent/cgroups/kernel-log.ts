@@ -6,8 +6,8 @@ const RECORD_BYTES_MAX = 8_192;
 /** More than the kernel's buffer holds by default, so that a flood of messages cannot keep the reader busy. */
 const RECORDS_MAX = 100_000;
 
-/** Whether a record contains all of these texts. False if the log cannot be read, as without root or in a container. */
-export function kernelLogHas(texts: readonly string[], file = '/dev/kmsg'): boolean {
+/** Whether a record matches. False if the log cannot be read, as without root or in a container. */
+export function kernelLogHas(matches: (record: string) => boolean, file = '/dev/kmsg'): boolean {
   let fd: number | undefined;
   try {
     fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -15,7 +15,7 @@ export function kernelLogHas(texts: readonly string[], file = '/dev/kmsg'): bool
     for (let records = 0; records < RECORDS_MAX; records++) {
       const record = buffer.subarray(0, readSync(fd, buffer));
       if (record.length === 0) break;
-      if (texts.every((text) => record.includes(text))) return true;
+      if (matches(record.toString())) return true;
     }
   } catch {
     // EAGAIN marks the end of the log.

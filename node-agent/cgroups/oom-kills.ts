@@ -1,7 +1,7 @@
 /**
- * Recognizes OOM kills that the engine misses. containerd reads them from the container's cgroup, which may already have
- * been removed (containerd/containerd#8893). On cgroup v2, the pod's cgroup counts them too, and outlives it. On v1, only
- * the kernel's log remains.
+ * Recognizes OOM kills that the engine misses. containerd reads them from the container's cgroup, which may already
+ * have been removed (containerd/containerd#8893). On cgroup v2, the pod's cgroup counts them too, and outlives it. On
+ * v1, only the kernel's log remains.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,6 +12,8 @@ import { kernelLogHas } from './kernel-log.js';
 
 /** Several times the pods of a full node. The entries that were used longest ago are dropped. */
 const ENTRIES_MAX = 2_000;
+/** Captures the cgroup of the process that was killed. */
+const VICTIM = /oom-kill:.*task_memcg=([^,]*)/;
 
 export class OomKills {
   /** By cgroup parent, the number of kills that are not the cause of a future exit. */
@@ -38,8 +40,9 @@ export class OomKills {
   explains(parent: string, id: string): boolean {
     const known = this.#verdicts.get(id);
     if (known !== undefined) return known;
+    const namesVictim = (record: string): boolean => VICTIM.exec(record)?.[1]?.includes(id) === true;
     const isVersion1 = existsSync(join(this.mount, 'memory', 'memory.oom_control'));
-    const verdict = isVersion1 ? kernelLogHas(['oom-kill:', id], this.kernelLog) : this.#takeUnexplained(parent);
+    const verdict = isVersion1 ? kernelLogHas(namesVictim, this.kernelLog) : this.#takeUnexplained(parent);
     remember(this.#verdicts, id, verdict);
     return verdict;
   }

@@ -1,6 +1,6 @@
 /**
- * Checks that the hosts on the bus are those of this host's store. With two stores, both sides would answer requests for
- * the same shards, and acknowledge writes that the other side never sees. With two buses, this host could win all shards.
+ * Checks that the hosts on the bus are those of this host's store. With two stores, both sides would answer requests
+ * for the same shards, and acknowledge writes that the other never sees. With two buses, this host could win all shards.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
@@ -40,7 +40,7 @@ export class JoinCheck {
     });
   }
 
-  async hearsOthers(name: string): Promise<boolean> {
+  async hasPeers(name: string): Promise<boolean> {
     await this.#listenUntil(this.#startedMs + LISTEN_MS);
     const sinceMs = this.clock.monotonic() - FOREIGN_AFTER_MS;
     return [...this.#stayingMs].some(([host, heardMs]) => host !== name && heardMs > sinceMs);
@@ -52,12 +52,14 @@ export class JoinCheck {
    */
   async waitForHosts(
     name: string,
-    leases: Pick<HostLeases, 'listLive'>,
+    leases: Pick<HostLeases, 'listLive' | 'listDisconnected'>,
     onWait: (hosts: readonly string[]) => void,
   ): Promise<void> {
     let reportAtMs = this.clock.monotonic() + FOREIGN_AFTER_MS;
     while (this.#heard.size === 0) {
-      const others = (await leases.listLive()).map(hostOf).filter((host) => host !== name);
+      // A host without a bus keeps its lease until a connected one has joined.
+      const [live, disconnected] = await Promise.all([leases.listLive(), leases.listDisconnected()]);
+      const others = live.filter((one) => hostOf(one) !== name && !disconnected.includes(one)).map(hostOf);
       if (others.length === 0) return;
       if (this.clock.monotonic() >= reportAtMs) {
         reportAtMs = Number.POSITIVE_INFINITY;

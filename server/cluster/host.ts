@@ -104,7 +104,7 @@ export function runHost(options: HostOptions): Promise<void> {
   });
 }
 
-const describeUnheardHosts = (hosts: readonly string[]): string =>
+const describeUnreachableHosts = (hosts: readonly string[]): string =>
   `Waiting for the hosts ${hosts.join(', ')}, which use this store but cannot be reached over NATS: check --bus, and the routes between the NATS servers.`;
 
 /**
@@ -145,7 +145,7 @@ export async function startHostProcess(
   const untraced = chaos?.bus ?? nats;
   const bus = tracing?.traceBus(untraced) ?? untraced;
   const incarnation = formatIncarnation(name, Buffer.from(context.random.bytes(8)).toString('hex'));
-  const store = await openStore(options, { incarnation }, context, () => joinCheck.hearsOthers(name));
+  const store = await openStore(options, { incarnation }, context, () => joinCheck.hasPeers(name));
   context.cleanups.push(() => store.close());
   const layout = await followLayout(store, context);
   await retryUntilAvailable(context, () => recordChaos(store, options));
@@ -165,7 +165,7 @@ export async function startHostProcess(
   const { containment, incidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
   const ports = { ...context, bus, store, layout, incarnation, tracing, containment };
   const settings = matchingSettingsOf(options, scheduler);
-  const onWait = (hosts: readonly string[]): void => context.progress.print(describeUnheardHosts(hosts));
+  const onWait = (hosts: readonly string[]): void => context.progress.print(describeUnreachableHosts(hosts));
   await retryUntilAvailable(context, () => joinCheck.waitForHosts(name, leases, onWait));
   const peers = await retryUntilAvailable(context, () => joinCheck.findPeers(leases)).finally(() => joinCheck.stop());
   for (const warning of describeMismatches(settings, peers)) context.progress.print(warning);

@@ -124,7 +124,9 @@ export class ChartReconciler {
       );
       const message = `Revision ${result.revision} is deployed.${keptNote(result.keptObjects)}`;
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
-      const ready = readinessOfDeployed(message, await this.rejections.find(releaseOfChart(chart), client));
+      // A failure here must not repeat the deployment. The next reconcile looks again.
+      const rejection = await this.rejections.find(releaseOfChart(chart), client).catch(() => undefined);
+      const ready = readinessOfDeployed(message, rejection);
       await writeStatus(current, statusWith(current, ready, clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);
       if (result.keptObjects) events.record(chart, 'Warning', 'DataKept', keptNote(result.keptObjects).trim());

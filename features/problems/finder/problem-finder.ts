@@ -99,7 +99,7 @@ export class ProblemFinder {
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
     for (const [entry, findings] of await findUnplacedObjects(scope, kinds))
       reports.push(...(await reportsOf(scope, entry, findings, nowMs)));
-    for (const [pod, finding] of [...(await findWaitingPods(scope)), ...(await findPodsOfRemovedNodes(scope))])
+    for (const [pod, finding] of [...(await findWaitingPods(scope)), ...(await findPodsOfRemovedNodes(scope, nowMs))])
       reports.push(...(await reportsOf(scope, pod, [finding], nowMs)));
     for (const [crd, finding] of await this.#unmigrated.find(scope))
       reports.push(...(await reportsOf(scope, crd, [finding], nowMs)));

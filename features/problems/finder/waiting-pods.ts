@@ -17,7 +17,7 @@ import {
 import { siteOfNode } from '../../../schemas/sites/site.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
-import { conditionWith, type Finding, sinceOf, timeOr } from './finding.js';
+import { conditionWith, type Finding, sinceOf } from './finding.js';
 import { outageAdviceOf } from './fault-findings.js';
 import type { ProblemScope } from './problem-scope.js';
 
@@ -124,7 +124,7 @@ export async function findWaitingPods(scope: ProblemScope): Promise<[CacheEntry,
 }
 
 /** The garbage collector leaves these for a minute, in case their node registers again. */
-export async function findPodsOfRemovedNodes(scope: ProblemScope): Promise<[CacheEntry, Finding][]> {
+export async function findPodsOfRemovedNodes(scope: ProblemScope, nowMs: number): Promise<[CacheEntry, Finding][]> {
   const nodes = await scope.load('nodes');
   return (await scope.list('pods')).flatMap((entry): [CacheEntry, Finding][] => {
     const { 'spec.nodeName': node, 'status.phase': phase } = entry.fields ?? {};
@@ -132,6 +132,6 @@ export async function findPodsOfRemovedNodes(scope: ProblemScope): Promise<[Cach
     if (controllerOf({ metadata: entry.ties })?.kind === 'DaemonSet') return [];
     const cause = `Its node ${node} has been removed, so the pod's status is outdated.`;
     const advice = 'Wait a minute for its replacement, or delete the pod.';
-    return [[entry, { reason: 'NotReady', sinceMs: timeOr(entry.object), cause, advice }]];
+    return [[entry, { reason: 'NotReady', sinceMs: nowMs, cause, advice }]];
   });
 }

@@ -29,8 +29,8 @@ export async function recordKeys(store: SnapshotStore, keys: readonly KeyIdentit
 }
 
 /**
- * Call while other hosts run. They have recorded all their keys, so they could not read what another key encrypts. A KMS
- * key that has been rotated is no obstacle, because they fetch it from the KMS. Throws StoreUnavailableError.
+ * Call while other hosts run. They cannot have a key that no host has ever recorded. A KMS key that has been rotated is
+ * no obstacle, because they fetch it from the KMS. Throws StoreUnavailableError.
  */
 export async function assertOthersCanDecrypt(store: SnapshotStore, ring: KeyRing): Promise<void> {
   const recorded = await readRecordedKeys(store);

@@ -108,12 +108,12 @@ function install(from: Entry, to: Entry): void {
 }
 
 export class TreeMerger {
-  /** The directories in mounted file systems that have got what those had before. */
+  /** Where the earlier entries of the mounts are. */
   readonly asideInMounts: string[] = [];
 
   /**
-   * Nothing at or below the `untouchable` paths is read, moved or added to. The `mounts` stay in place, and their entries
-   * move to a directory `asideName` in each.
+   * Nothing at or below the `untouchable` paths is read, moved or added to. The `mounts` stay in place, and their
+   * entries move to a directory `asideName` in each.
    */
   constructor(
     private readonly untouchable: readonly string[],
@@ -139,7 +139,7 @@ export class TreeMerger {
       forEachPair(from, to, (source, destination) => this.addMissing(source, destination));
   }
 
-  /** Moves an entry. A directory that has a mount or something untouchable stays, as does one that `keepsDirectory`. */
+  /** Moves an entry. A directory stays if it has a mount or something untouchable, or if `keepsDirectory`. */
   moveAside(from: Entry, to: Entry, keepsDirectory: boolean): void {
     if (this.#isUntouchable(from)) return;
     const path = from.parent.pathOf(from.name);
@@ -151,7 +151,7 @@ export class TreeMerger {
   }
 
   #moveAsideWithin(mount: OpenDirectory): void {
-    const names = mount.names();
+    const names = mount.names().filter((name) => name !== 'lost+found');
     if (names.length === 0) return;
     const aside = mount.createPrivate(this.asideName);
     try {

@@ -9,7 +9,6 @@ import {
   fstatSync,
   realpathSync,
   type Stats,
-  statSync,
 } from 'node:fs';
 import path from 'node:path';
 import type { Restic } from '../../../../features/backups/restic/restic.js';
@@ -51,21 +50,28 @@ export async function restoreFiles(request: FileRequest): Promise<FileResult> {
   try {
     if (parent.stat(name)?.isSymbolicLink())
       throw new Error('it is a symbolic link, which a restore does not follow: remove it');
-    const mounts = await findMountsIn(request.path);
+    const mounts = await findMountsIn(request.path, untouchable);
     return await new FileRestore({ ...request, untouchable }, { parent, name }, mounts).run(top.name);
   } finally {
     parent.close();
   }
 }
 
-/** Returns the mount points below a directory, as paths that start with it. Throws for a mounted file, which cannot move. */
-async function findMountsIn(directory: string): Promise<string[]> {
+/** Returns the mount points below a directory, as paths that start with it. */
+async function findMountsIn(directory: string, untouchable: readonly string[]): Promise<string[]> {
   if (!existsSync(directory)) return [];
   const real = realpathSync(directory);
   const mounts = (await mountsBelow(real)).map((point) => directory + point.slice(real.length));
-  const file = mounts.find((mount) => statSync(mount, { throwIfNoEntry: false })?.isDirectory() === false);
-  if (file) throw new Error(`${file} is a mounted file, which a restore cannot replace: unmount it`);
-  return mounts.filter((mount) => mount !== directory);
+  return mounts.filter((mount) => mount !== directory && !untouchable.some((one) => isWithin(one, mount)));
+}
+
+/** A failure halfway would leave the path with only a part of its files. */
+function assertReplaceable(mount: string): void {
+  try {
+    accessSync(`${mount}/.`, constants.W_OK);
+  } catch {
+    throw new Error(`${mount} is mounted, and is not a writable directory: unmount it, and repeat the restore`);
+  }
 }
 
 class FileRestore {
@@ -78,7 +84,7 @@ class FileRestore {
   constructor(
     private readonly request: FileRequest,
     private readonly destination: Entry,
-    mounts: readonly string[],
+    private readonly mounts: readonly string[],
   ) {
     const { parent, name } = destination;
     const existing = parent.stat(name);
@@ -127,6 +133,7 @@ class FileRestore {
   }
 
   #moveAside(restored: Stats): string {
+    for (const mount of this.mounts) assertReplaceable(mount);
     const aside = this.#work.createPrivate(this.#replacedName);
     try {
       this.#merger.moveAside(this.destination, { parent: aside, name: this.destination.name }, restored.isDirectory());

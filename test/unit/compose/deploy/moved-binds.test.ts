@@ -4,7 +4,14 @@ import { checkEarlierBinds } from '../../../../compose/deploy/moved-binds.js';
 const mounting = (path: string) => ({
   kind: 'Deployment',
   metadata: { name: 'web' },
-  spec: { template: { spec: { volumes: [{ hostPath: { path } }] } } },
+  spec: {
+    template: {
+      spec: {
+        volumes: [{ name: 'v', hostPath: { path } }],
+        containers: [{ volumeMounts: [{ name: 'v', mountPath: '/data' }] }],
+      },
+    },
+  },
 });
 
 test('a rollback does not return to a bind directory that has been moved away', (t) => {

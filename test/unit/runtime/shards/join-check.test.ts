@@ -38,12 +38,13 @@ test('a host waits, and says so once, while it hears none of the hosts of its st
   const waitOf = async (liveAt: (nowMs: number) => string[]) => {
     const { check, clock } = aCheck((nowMs) => (nowMs >= 60_000 ? announcement('a~1') : undefined));
     const reports: unknown[] = [];
-    const leases = { listLive: async () => liveAt(clock.monotonic()) };
+    const leases = { listLive: async () => liveAt(clock.monotonic()), listDisconnected: async () => ['c~1'] };
     await check.waitForHosts('b', leases, (hosts) => reports.push(hosts));
     return [clock.monotonic(), ...reports];
   };
   t.deepEqual(await waitOf(() => ['a~1']), [60_000, ['a']]);
   t.deepEqual(await waitOf((nowMs) => (nowMs < 2_000 ? ['a~1'] : [])), [2_000], 'the other host has died');
+  t.deepEqual(await waitOf(() => ['c~1']), [0], 'the other host has lost its bus');
   t.deepEqual(await waitOf(() => ['b~0']), [0], 'the lease is that of its predecessor');
 });
 

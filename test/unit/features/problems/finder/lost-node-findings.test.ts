@@ -138,16 +138,19 @@ test('a container that outages of its node have killed is not in a crash loop', 
 
 test('a pod that shows Running on a node that has been removed is a problem', async (t) => {
   const entryOf = (pod: KubeObject) => ({
-    object: { metadata: { ...pod.metadata, creationTimestamp: '2027-01-01T00:00:00Z' } },
+    object: pod,
     ties: pod.metadata,
     fields: { 'spec.nodeName': 'a', 'status.phase': 'Running' },
   });
   const pods = [aPod('db', 'StatefulSet'), aPod('agent', 'DaemonSet')].map(entryOf);
   const find = (...nodes: string[]) =>
-    findPodsOfRemovedNodes({
-      load: async () => new Map(nodes.map((name) => [name, {}])),
-      list: async () => pods,
-    } as never);
+    findPodsOfRemovedNodes(
+      {
+        load: async () => new Map(nodes.map((name) => [name, {}])),
+        list: async () => pods,
+      } as never,
+      0,
+    );
   t.deepEqual(await find('a'), []);
   t.deepEqual(
     (await find('b')).map(([{ object }]) => object.metadata.name),
