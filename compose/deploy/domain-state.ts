@@ -7,6 +7,7 @@ import {
   explainChallenge,
   explainFailedAttempt,
   explainRequest,
+  explainStall,
   type Obstacle,
 } from '../../schemas/domains/issuance.js';
 import { controllerOf, type KubeObject } from '../../schemas/meta/object.js';
@@ -63,13 +64,16 @@ function judgeCertificate(host: string, name: string, { secrets, issuance, nowMs
     return { phase: 'blocked', notes: secrets.some(isNamed) ? wrong : NO_ISSUANCE[issuance] };
   }
   const ofKind = (wanted: string) => issuance.filter(({ kind }) => kind === wanted);
-  const [failure] = ofKind('Certificate').filter(isNamed).map(explainFailedAttempt);
+  const certificate = ofKind('Certificate').find(isNamed);
+  const failure = certificate && explainFailedAttempt(certificate);
   const requests = ofKind('CertificateRequest').filter((request) => controllerOf(request)?.name === name);
   const blocker = requests.map(explainRequest).find(Boolean) ?? failure;
   const challenges = ofKind('Challenge').filter(({ spec }) => spec.dnsName === host);
-  const notes = [...notesOf(challenges.map(explainChallenge).find(Boolean)), ...notesOf(blocker)];
-  if (isValid) return { phase: 'ready', notes: blocker ? ['Its certificate is not renewed.', ...notes] : [] };
-  return { phase: blocker ? 'blocked' : 'pending', notes: ['Its certificate is not issued yet.', ...notes] };
+  const causes = [...notesOf(challenges.map(explainChallenge).find(Boolean)), ...notesOf(blocker)];
+  const notes = causes.length > 0 ? causes : notesOf(certificate && explainStall(certificate, nowMs));
+  if (isValid) return { phase: 'ready', notes: notes.length > 0 ? ['Its certificate is not renewed.', ...notes] : [] };
+  const state = secrets.some(isNamed) ? 'has expired, or is for another name' : 'is not issued yet';
+  return { phase: blocker ? 'blocked' : 'pending', notes: [`Its certificate ${state}.`, ...notes] };
 }
 
 export function domainStateOf(ingress: KubeObject, facts: DomainFacts): DomainState {

@@ -10,6 +10,10 @@ export const CLUSTER_ISSUER = 'cert-manager.io/cluster-issuer';
 export const DEFAULT_ISSUER = 'acme';
 export const ENABLE_ADVICE = 'An administrator can run `troupe addon enable cert-manager --acme-email ADDRESS`.';
 
+export const STALL_ADVICE = 'Check in its log that cert-manager runs and can reach the CA.';
+
+/** Less than a deployment waits for a certificate. */
+const STALL_MS = 45_000;
 /** cert-manager's default back-off. Its objects do not record the next attempt. */
 const RETRY_MS = { first: 3_600_000, max: 32 * 3_600_000 };
 const DNS_ERROR = /acme:error:dns|DNS problem|: lookup |while resolving|not resolve/;
@@ -41,6 +45,15 @@ export function explainFailedAttempt(certificate: KubeObject): Obstacle | undefi
     cause: `${failed}: ${detailOf(issuing?.message)}.`,
     advice: `${next}; \`${verb} ${metadata.name} -n ${metadata.namespace}\` starts it now.`,
   };
+}
+
+/** For a Certificate whose issuance is overdue. If the CA or cert-manager is down, no object records an error. */
+export function explainStall(certificate: KubeObject, nowMs: number): Obstacle | undefined {
+  const issuing = conditionIn(certificate, 'Issuing');
+  const due: string | undefined =
+    issuing?.status === 'True' ? issuing.lastTransitionTime : certificate['status']?.renewalTime;
+  if (due === undefined || nowMs - parseTime(due) < STALL_MS) return undefined;
+  return { cause: `A new one has been due since ${due}.`, advice: STALL_ADVICE };
 }
 
 /** For a CertificateRequest that waits for its issuer. */

@@ -4,6 +4,7 @@ import {
   explainChallenge,
   explainFailedAttempt,
   explainRequest,
+  STALL_ADVICE,
 } from '../../../schemas/domains/issuance.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { byCondition } from './cluster-findings.js';
@@ -11,7 +12,7 @@ import { type Finding, MINUTE, sentence, sinceOf, timeOr } from './finding.js';
 
 /** An ACME order usually takes less than a minute, and one with DNS-01 a few. */
 const ISSUANCE_MS = 5 * MINUTE;
-const CHECK_CAUSES = 'Check that cert-manager runs, and see the problems of the Challenge and the issuer.';
+const CHECK_CAUSES = `See the problems of the Challenge and the issuer. ${STALL_ADVICE}`;
 
 export function findInCertificate(certificate: KubeObject): Finding[] {
   const { lastFailureTime, notAfter, renewalTime } = (certificate['status'] ?? {}) as Partial<Record<string, string>>;
@@ -26,6 +27,10 @@ export function findInCertificate(certificate: KubeObject): Finding[] {
     return [{ ...failure, reason, sinceMs: timeOr(certificate, lastFailureTime), cause: `${state} ${failure.cause}` }];
   // A failing self-check, or a cert-manager that is down, never counts as a failed attempt.
   const slow = { reason, graceMs: ISSUANCE_MS, advice: CHECK_CAUSES } as const;
+  if (ready?.reason === 'Expired') {
+    const cause = `The certificate expired at ${notAfter}.`;
+    return [{ reason, sinceMs: timeOr(certificate, notAfter), cause, advice: CHECK_CAUSES }];
+  }
   if (!isValid)
     return [{ ...slow, sinceMs: sinceOf(certificate, ready), cause: `${state} ${sentence(ready?.message)}`.trim() }];
   const due = issuing?.status === 'True' ? issuing.lastTransitionTime : renewalTime;

@@ -148,8 +148,9 @@ async function powerOffNode({ user, docker }: UserMachine): Promise<void> {
   await until(readData, (text) => text === 'start\n', WAIT_MS);
   await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '10s');
   assert.deepEqual(await docker.listContainers({ filters: { label: ['io.troupe.node=node-3'] } }), []);
-  await docker.pruneContainers();
-  assert.deepEqual((await docker.listVolumes({ filters: { dangling: ['true'] } })).Volumes, []);
+  // A prune spares only the volumes of running containers.
+  for (const { Name } of (await docker.listVolumes({ filters: { label: ['io.troupe.node-of'] } })).Volumes)
+    assert.notDeepEqual(await docker.listContainers({ filters: { volume: [Name] } }), []);
   await until(readData, (text) => text === 'start\n'.repeat(2), WAIT_MS);
   await user.troupe('chaos', 'power-off', 'node/node-3', '--for', '5s');
   await until(readData, (text) => text === 'start\n'.repeat(3), WAIT_MS);

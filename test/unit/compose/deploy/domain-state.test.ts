@@ -1,6 +1,7 @@
 import test from 'ava';
 import { type DomainFacts, domainStateOf } from '../../../../compose/deploy/domain-state.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { formatTime } from '../../../../schemas/meta/time.js';
 import { certificateFor } from '../../../harness/cluster/ingress-proxy-fixture.js';
 
 const anObject = (kind: string, body: object) => ({ kind, metadata: { name: 'tls' }, ...body }) as KubeObject;
@@ -33,4 +34,20 @@ test('a missing add-on or issuer, or a failed attempt, is reported without waiti
   const issuance = [anObject('Certificate', { status: { lastFailureTime: '2020-01-01T00:00:00Z' } })];
   t.regex(judge({ issuance }), /^blocked .*due at 2020-01-01T01:00:00Z/);
   t.regex(judge({ issuance, secrets: secretsFor('a.example') }), /^ready Its certificate is not renewed/);
+});
+
+test('a renewal that makes no progress is reported, although no attempt has failed', (t) => {
+  const secrets = secretsFor('a.example');
+  const issuingFor = (seconds: number) => {
+    const lastTransitionTime = formatTime(Date.now() - seconds * 1_000);
+    return anObject('Certificate', {
+      status: { conditions: [{ type: 'Issuing', status: 'True', lastTransitionTime }] },
+    });
+  };
+  t.is(judge({ secrets, issuance: [issuingFor(0)] }), 'ready');
+  t.regex(judge({ secrets, issuance: [issuingFor(90)] }), /^ready Its certificate is not renewed.*reach the CA/);
+  t.regex(judge({ issuance: [issuingFor(90)] }), /^pending Its certificate is not issued yet.*reach the CA/);
+  const spec = { dnsName: 'a.example', type: 'HTTP-01' };
+  const challenge = anObject('Challenge', { spec, status: { reason: 'Waiting for HTTP-01 challenge propagation' } });
+  t.regex(judge({ secrets, issuance: [challenge] }), /^ready Its certificate is not renewed.*DNS record/);
 });
