@@ -72,7 +72,10 @@ function judgeCertificate(host: string, name: string, { secrets, issuance, nowMs
   const causes = [...notesOf(challenges.map(explainChallenge).find(Boolean)), ...notesOf(blocker)];
   const notes = causes.length > 0 ? causes : notesOf(certificate && explainStall(certificate, nowMs));
   if (isValid) return { phase: 'ready', notes: notes.length > 0 ? ['Its certificate is not renewed.', ...notes] : [] };
-  const state = secrets.some(isNamed) ? 'has expired, or is for another name' : 'is not issued yet';
+  // The Secret may be created before its certificate.
+  const state = secrets.find(isNamed)?.['data']?.['tls.crt']
+    ? 'has expired, or is for another name'
+    : 'is not issued yet';
   return { phase: blocker ? 'blocked' : 'pending', notes: [`Its certificate ${state}.`, ...notes] };
 }
 

@@ -6,7 +6,7 @@ import { isStopped, isStoppedByUser } from '../../schemas/stacks/service-actions
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
-import { CLAIM, hasCode, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import { CLAIM, hasCode, ignoring, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { hasCondition, isSiteCopy, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 import { runsOnce } from '../../schemas/stacks/pod-settings.js';
@@ -99,15 +99,11 @@ function isFailing({ metadata, status }: KubeObject): boolean {
 
 /** While a node's runtime is down or hangs, its pods keep their last status, because they may have survived. */
 async function listUnobservedPods(api: StackApi, selector: { readonly labelSelector: string }): Promise<Pod[]> {
-  const unlessForbidden = (error: unknown): KubeObject[] => {
-    if (!hasCode(error, 403)) throw error;
-    return [];
-  };
-  const nodes = await api.listAll(['Node'], {}).catch(unlessForbidden);
+  const nodes = (await api.listAll(['Node'], {}).catch(ignoring(403))) ?? [];
   const failing = nodes.filter(isFailing);
   if (failing.length === 0) return [];
   const names = new Set(failing.map(({ metadata }) => metadata.name));
-  const pods = (await api.listAll(['Pod'], selector).catch(unlessForbidden)) as Pod[];
+  const pods = ((await api.listAll(['Pod'], selector).catch(ignoring(403))) ?? []) as Pod[];
   const isActive = (pod: Pod): boolean => pod.status?.phase === 'Running' && !isTerminating(pod);
   return pods.filter((pod) => isActive(pod) && names.has(pod.spec.nodeName ?? ''));
 }

@@ -5,7 +5,8 @@ import { backOffMs } from '../../../../schemas/back-off.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { withRetainedClaims } from '../../../../schemas/federation/claim-retention.js';
 import { CLAIM_TYPE } from '../../../../schemas/federation/site-copies.js';
-import { controllerRef, type Job, keyOf, type KubeObject } from '../../../../schemas/meta/object.js';
+import { claimsOf } from '../../../../schemas/kinds/pod/pod-claims.js';
+import { controllerRef, type Job, type KubeObject, type Pod } from '../../../../schemas/meta/object.js';
 import { isAlreadyExists, isNamespaceTerminating, unlessGone } from '../../../../actors/controllers/write-errors.js';
 import { type Rendered, RETAINING } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
@@ -159,15 +160,16 @@ async function writeCopy(
   return fingerprintOf(type, (await client.replace(type, marked(next))).stored.object);
 }
 
-const claimsOf = (workload: KubeObject): string[] =>
-  (podSpecOf(workload)?.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+const claimKeysOf = (workload: KubeObject): string[] =>
+  claimsOf({ metadata: workload.metadata, spec: podSpecOf(workload) } as Pod).map(({ key }) => key);
 
 /** A Job that was copied before its StatefulSet names a claim that will never exist, and its template cannot change. */
 async function waitsForWrongClaim(client: ResourceClient, job: Job, wanted: KubeObject): Promise<boolean> {
   const { ready, succeeded, failed } = job.status ?? {};
   if (ready || succeeded || failed) return false;
-  for (const name of claimsOf(job).filter((claim) => !claimsOf(wanted).includes(claim)))
-    if (!(await client.read(CLAIM_TYPE, keyOf(job.metadata.namespace, name)))) return true;
+  const wantedKeys = claimKeysOf(wanted);
+  for (const key of claimKeysOf(job).filter((one) => !wantedKeys.includes(one)))
+    if (!(await client.read(CLAIM_TYPE, key))) return true;
   return false;
 }
 

@@ -21,6 +21,7 @@ test('a domain is ready only with a serving node and a current certificate for i
   t.regex(judge({ secrets }, []), /^pending No node serves it/);
   t.regex(judge({ secrets, nowMs: Date.now() + 2 * 86_400_000 }), /^pending Its certificate/);
   t.regex(judge({ secrets: secretsFor('b.example') }), /^pending Its certificate/);
+  t.regex(judge({ secrets: [anObject('Secret', { data: { 'tls.crt': '' } })] }), /is not issued yet/);
 });
 
 test('a missing add-on or issuer, or a failed attempt, is reported without waiting', (t) => {
