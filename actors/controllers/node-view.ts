@@ -22,6 +22,8 @@ export interface NodeItem {
   readonly createdMs: number;
   /** Allocatable CPU, or 0 if it is not reported. */
   readonly cpuMillis: number;
+  /** The agent has not reached its container runtime since it started, so it reports no pods. */
+  readonly lacksRuntime?: true;
   readonly site?: string;
   /** The node is in a site, and its agent pulls new images before old pods stop. */
   readonly prePulls?: true;
@@ -73,6 +75,7 @@ export const nodesView: ViewSpec<NodeItem> = {
       conditions,
       createdMs: parseTime(metadata.creationTimestamp),
       cpuMillis: milliOf(status?.allocatable?.['cpu'] ?? 0),
+      ...(conditions['Ready'] === 'False' && !status?.nodeInfo?.containerRuntimeVersion && { lacksRuntime: true }),
       ...siteFieldsOf(metadata),
       ...failureFieldsOf(object as Node),
       ...(labels[SITE_LABEL] && status?.declaredFeatures?.includes(PRE_PULL_FEATURE) && { prePulls: true }),

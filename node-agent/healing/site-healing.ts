@@ -11,7 +11,7 @@ import { ASK_INTERVAL_MS, type Neighbor } from './neighbor.js';
 import { neighborConditions } from './neighbor-conditions.js';
 import { Neighborhood, type SavedNeighbor } from './neighborhood.js';
 import { NodeViews } from './node-views.js';
-import { PodProbes } from './pod-probes.js';
+import { OwnPods } from './own-pods.js';
 import { isHeard, SiteAddress } from './site-address.js';
 import type { AddressHolder, NeighborLink, OwnAnswer, TcpProbes } from './site-network.js';
 import { SiteServices } from './site-services.js';
@@ -42,8 +42,7 @@ export interface HealingPorts {
 export class SiteHealing {
   readonly #neighborhood: Neighborhood;
   readonly #views: NodeViews;
-  /** Finds out which of this node's pods have survived its container runtime. */
-  readonly #ownPods: PodProbes;
+  readonly #ownPods: OwnPods;
   readonly #spares: SpareStarter;
   readonly #address: SiteAddress;
   readonly #services: SiteServices;
@@ -63,7 +62,7 @@ export class SiteHealing {
     const onChange = (): void => this.#react();
     this.#neighborhood = new Neighborhood({ agent, link, probes, saved: () => this.saved.neighbors, onChange, onLoss });
     this.#views = new NodeViews(agent, this.#neighborhood);
-    this.#ownPods = new PodProbes(probes, () => this.#neighborhood.servingPodsOf(agent.nodeName));
+    this.#ownPods = new OwnPods(agent, probes);
     this.#spares = new SpareStarter(agent.clock, new Set(saved.started));
     this.#address = new SiteAddress(agent.nodeName, ports.holder, agent.clock);
     this.#services = new SiteServices(() => agent.feeds.subscribe(serviceFeed), saved.balanced);
@@ -86,7 +85,7 @@ export class SiteHealing {
   /** Spares keep running, and the address stays until its lease expires. */
   stop(): void {
     this.#isStopped = true;
-    this.agent.machine.hasLostContainers = undefined;
+    this.#ownPods.stop();
     this.#timer?.cancel();
     this.#leavePeers?.();
     this.#neighborhood.stop();
@@ -103,23 +102,10 @@ export class SiteHealing {
     await this.#listen();
     if (this.#isStopped) return;
     await this.#keepAddress();
-    if (machine.isRuntimeUp) this.#ownPods.reset();
-    else await this.#ownPods.probe();
+    await this.#ownPods.check();
     if (this.#isStopped) return;
-    this.#reportLostContainers();
     this.#react();
     this.#timer = clock.after(ASK_INTERVAL_MS, () => void this.#tick());
-  }
-
-  /** Once the runtime has taken any pod with it, only the pods that accept connections are known to have survived. */
-  #reportLostContainers(): void {
-    const { machine } = this.agent;
-    const hasLoss = this.#ownPods.withAnswer('refuses').length > 0;
-    if (!hasLoss && !machine.hasLostContainers) return;
-    const survivors = [...this.#ownPods.withAnswer('answers'), ...this.#ownPods.withAnswer('hangs')];
-    const isLost = (addresses: readonly string[]): boolean => !addresses.some((one) => survivors.includes(one));
-    machine.hasLostContainers = hasLoss ? isLost : undefined;
-    for (const pod of this.agent.pods()) pod.wake();
   }
 
   async #keepAddress(): Promise<void> {
@@ -195,7 +181,7 @@ export class SiteHealing {
 
   #react(): void {
     const { agent } = this;
-    agent.endpoints.setNeighbors(this.#views.all, this.#ownPods.withAnswer('refuses'));
+    agent.endpoints.setNeighbors(this.#views.all, this.#ownPods.refusing);
     this.#services.keepNodeAddresses(agent.endpoints.isDetached);
     this.#updateConditions();
     if (!agent.machine.connected) return;

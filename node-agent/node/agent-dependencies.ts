@@ -20,7 +20,7 @@ import type { PodServices } from '../pod/pod-services.js';
 import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
 import type { AgentFeatures } from './agent-features.js';
-import type { LoadHealing } from './lazy-healing.js';
+import type { HealingRole, LoadHealing } from './lazy-healing.js';
 
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
@@ -85,7 +85,6 @@ export interface NodeAgentDependencies extends AgentFeatures {
   readonly loadHousekeeping?: LoadHousekeeping;
   /** Absent if the node cannot watch other nodes. */
   readonly loadHealing?: LoadHealing | undefined;
-  /** False if the node watches others, but cannot take part in its site's healing. */
-  readonly canHoldSpares?: boolean;
+  readonly healingRole?: HealingRole;
   readonly options?: NodeAgentOptions;
 }

@@ -1,4 +1,7 @@
-/** Loads `healing/` once the node's site has healing, or there is another node whose endpoints this one routes to. */
+/**
+ * Loads `healing/` once the node's site has healing, there is another node whose endpoints this one routes to, or the
+ * container runtime fails.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { podRangesFeed } from '../../schemas/messages/pod-ranges-feed.js';
@@ -24,16 +27,28 @@ export interface HealingAgent {
 
 export type LoadHealing = (agent: HealingAgent) => Promise<{ stop(): void }>;
 
+export interface HealingRole {
+  /** False if the node watches others, but cannot take part in its site's healing. */
+  readonly canHoldSpares?: boolean;
+  /** The node cannot have neighbors, so it watches only its own pods. */
+  readonly isAlone?: boolean;
+}
+
 export class LazyHealing {
   #healing: Promise<{ stop(): void } | void> | undefined;
   #isStopped = false;
+  #hasLostRuntime = false;
 
   constructor(
     private readonly load: LoadHealing,
     private readonly agent: HealingAgent,
-    canHoldSpares: boolean,
+    private readonly role: HealingRole,
   ) {
-    agent.machine.canHeal = canHoldSpares;
+    agent.machine.canHeal = !role.isAlone && (role.canHoldSpares ?? true);
+    agent.machine.onRuntimeDown = () => {
+      this.#hasLostRuntime ||= agent.machine.connected;
+      if (this.#hasLostRuntime) this.#check();
+    };
     agent.site.onChange(this.#check);
   }
 
@@ -52,14 +67,18 @@ export class LazyHealing {
   }
 
   readonly #check = (): void => {
-    const { site, logger } = this.agent;
-    if (this.#healing || this.#isStopped) return;
-    if (!site.settings?.healing && !this.#hasOtherNodes()) return;
+    const { logger } = this.agent;
+    if (this.#healing || this.#isStopped || !this.#isNeeded()) return;
     this.#healing = this.load(this.agent).catch((error: Error) => {
       this.#healing = undefined;
       logger.error({ error: error.message }, 'failed to start following the other nodes');
     });
   };
+
+  #isNeeded(): boolean {
+    if (this.#hasLostRuntime) return true;
+    return !this.role.isAlone && (Boolean(this.agent.site.settings?.healing) || this.#hasOtherNodes());
+  }
 
   #hasOtherNodes(): boolean {
     const { site, feeds, endpoints, machine } = this.agent;

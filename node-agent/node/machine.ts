@@ -46,8 +46,10 @@ export class Machine implements MachineFacts {
   canHeal = false;
   /** About the node's neighbors and its site's address. */
   siteConditions: readonly ConditionTuple[] | undefined;
-  /** Set while the runtime is down and a pod has refused a probe. */
+  /** Set while the runtime is down and some pods are not known to run. */
   hasLostContainers: ((addresses: readonly string[]) => boolean) | undefined;
+  /** Called whenever the runtime fails to answer. */
+  onRuntimeDown: (() => void) | undefined;
 
   constructor(
     private readonly runtime: ContainerRuntime,
@@ -172,6 +174,7 @@ export class Machine implements MachineFacts {
 
   setDown(): void {
     this.#down = RUNTIME_DOWN;
+    this.onRuntimeDown?.();
   }
 
   /** Updates `isRuntimeUp` as a heartbeat would, and no more often. Never rejects. */
@@ -190,7 +193,7 @@ export class Machine implements MachineFacts {
       images = await this.runtime.listImages();
       if (this.#connected) this.#down = undefined;
     } catch {
-      this.#down = RUNTIME_DOWN;
+      this.setDown();
     }
     const down = this.#findNotReadyCause();
     const { pressures, isInSite, canHeal, siteConditions } = this;

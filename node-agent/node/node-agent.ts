@@ -151,7 +151,7 @@ export class NodeAgent {
           isDesired: (uid) => this.#instance.desired.has(uid),
           statusChanged: () => this.statusChanged(),
         },
-        deps.canHoldSpares ?? true,
+        deps.healingRole ?? {},
       );
     this.claims = new NodeClaims({ ...deps, link });
     const lease = (this.#lease = new PodLease({

@@ -17,6 +17,14 @@ interface HealingParts {
   readonly onHeld: (ip: string | undefined) => void;
 }
 
+export const loadOwnPodWatch: LoadHealing = async (agent) => {
+  const [{ watchOwnPods }, { SocketProbes }] = await Promise.all([
+    import('../../node-agent/healing/own-pods.js'),
+    import('../../node-agent/healing/socket-probes.js'),
+  ]);
+  return watchOwnPods(agent, new SocketProbes(agent.clock));
+};
+
 /** The key is registered with the Node at once, because another node can join at any time. */
 export async function openHealing(
   { dataDirectory, clock, random, logger }: MachineDependencies,

@@ -36,7 +36,7 @@ import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
 import { openNodeParts } from './open-node-parts.js';
-import { openHealing } from './machine-healing.js';
+import { loadOwnPodWatch, openHealing } from './machine-healing.js';
 
 /** A node's default pod CIDR has 256 addresses. */
 const RANGE_PODS_MAX = 250;
@@ -251,9 +251,9 @@ export async function startRealMachine(
       anyTunnel && ((id, stream) => (relay?.tunnel.isWaiting(id) ? relay.tunnel : anyTunnel).join(id, stream)),
     ),
     ...agentFeatures,
-    loadHealing: healing?.load,
+    loadHealing: healing?.load ?? loadOwnPodWatch,
     // An external plug-in would not apply NetworkPolicies to spares, which lack their workloads' labels.
-    canHoldSpares: !external,
+    healingRole: { canHoldSpares: !external, isAlone: !healing },
     loadHousekeeping: createHousekeeping(deps, {
       thresholds,
       shutdownSeconds,

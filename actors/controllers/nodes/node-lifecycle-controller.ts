@@ -195,7 +195,7 @@ export class NodeLifecycleController implements Controller {
     return Math.max(lastSeenMs, this.#connectedSinceMs, this.heartbeats.connectedSinceMs);
   }
 
-  async #syncNode({ name, uid, conditions }: NodeItem, client: ResourceClient): Promise<void> {
+  async #syncNode({ name, uid, conditions, lacksRuntime }: NodeItem, client: ResourceClient): Promise<void> {
     const now = formatTime(this.#context.clock.now());
     // The node has reported to another host since. Its heartbeats arrive here slightly later than its conditions.
     if (conditions['Ready'] !== 'Unknown' && this.#markedUnknown.delete(name))
@@ -203,6 +203,7 @@ export class NodeLifecycleController implements Controller {
     // A heartbeat may have arrived since the last monitor run. In that case the node's own report stands.
     const isSilent = this.silence.isSilent(name) && this.#isQuiet(name, this.#context.clock.monotonic());
     if (isSilent) await this.#markUnknown(name, uid, now, client);
+    if (lacksRuntime) await this.#markPodsNotReady(name, now, client);
     // A node that is waiting for a host to admit it is still Unknown, but no longer unreachable.
     const sinceHeardMs = this.#context.clock.monotonic() - (this.heartbeats.lastSeen(name) ?? Number.NEGATIVE_INFINITY);
     const isHeard = sinceHeardMs <= this.graceMs;
@@ -233,7 +234,7 @@ export class NodeLifecycleController implements Controller {
     await this.#markPodsNotReady(name, now, client);
   }
 
-  /** Marks the pods of a silent node as not ready. */
+  /** For a node whose agent cannot report its pods. */
   async #markPodsNotReady(node: string, now: string, client: ResourceClient): Promise<void> {
     const ready = [...this.#pods.by('node', node)].filter((pod) => pod.ready && !isFinished(pod));
     await inBatches(ready, async ({ key, uid, namespace, name }) => {

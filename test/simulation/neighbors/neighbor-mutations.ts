@@ -6,6 +6,7 @@ const HEALING = 'node-agent/healing/';
 const PATH = `${HEALING}path-watch.js`;
 const NEIGHBOR = `${HEALING}neighbor.js`;
 const PODS = `${HEALING}pod-probes.js`;
+const OWN = `${HEALING}own-pods.js`;
 const VIEWS = `${HEALING}node-views.js`;
 const DISTANT = `${HEALING}distant-nodes.js`;
 const UNATTENDED = `${HEALING}unattended-nodes.js`;
@@ -28,8 +29,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ],
   ['a closed port looks like a dead node', NEIGHBOR, "|| this.#path?.state === 'open'", ''],
   ['pods that answer do not count', NEIGHBOR, "return pods === 'answer'", 'return false'],
-  ['a node keeps using its own dead pods', `${HEALING}site-healing.js`, 'await this.#ownPods.probe()', ''],
-  ['dead pods stay Ready', `${HEALING}site-healing.js`, 'hasLoss ? isLost', 'false ? isLost'],
+  ['a node keeps using its own dead pods', OWN, 'await this.#probed.probe()', ''],
+  ['dead pods stay Ready', OWN, 'kept ? isLost', 'false ? isLost'],
   ['pods without an agent lose their traffic', VIEWS, "neighbor.pods.withAnswer('answers')", '[]'],
   ['hidden pods without an agent lose their traffic', VIEWS, '!gone.includes(address)', 'false'],
   ["a site's pods without an agent lose their traffic", VIEWS, 'isDetached: true', ''],
@@ -51,10 +52,32 @@ export const neighborMutations: readonly Mutation[] = rules.map(([name, module, 
 
 const CORRECTED = { module: SLICES, test: 'unit/node-agent/offline/corrected-slices' };
 const WITNESSES = { test: 'unit/node-agent/healing/distant-nodes' };
+const ALONE = { test: 'simulation/lost-runtime' };
 const PROBES = { test: 'unit/node-agent/healing/probes' };
 
 /** The simulated Services have one slice and one port, and no simulated agent lies. */
 export const testedNeighborMutations: readonly TestedMutation[] = [
+  {
+    ...ALONE,
+    name: 'neighbors: an agent that starts without its runtime leaves its pods Ready',
+    module: 'actors/controllers/nodes/node-lifecycle-controller.js',
+    find: 'if (lacksRuntime)',
+    replace: 'if (false)',
+  },
+  {
+    ...ALONE,
+    name: 'neighbors: a pod that nothing observes stays Ready',
+    module: OWN,
+    find: 'UNOBSERVED_AFTER_MS = 30_000',
+    replace: 'UNOBSERVED_AFTER_MS = 300_000',
+  },
+  {
+    ...ALONE,
+    name: 'neighbors: a single node keeps its dead pods Ready',
+    module: 'node-agent/node/lazy-healing.js',
+    find: '||= agent.machine.connected',
+    replace: '||= false',
+  },
   {
     ...CORRECTED,
     name: "neighbors: a slice ignores its Service's others",

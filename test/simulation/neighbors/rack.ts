@@ -72,6 +72,12 @@ export class Rack {
     await this.#deploy('deployments', 'till');
   }
 
+  /** Adds a pod that no Service selects. */
+  async addWorker(): Promise<void> {
+    const spec = { containers: [{ name: 'app', image: 'worker:1' }] };
+    await this.#write('POST', `${CORE}/pods`, { metadata: { name: 'worker', labels: { app: 'worker' } }, spec });
+  }
+
   /** Whether the machine sends connections to a pod on the other. */
   routes(from: ShopMachine, to: ShopMachine): boolean {
     return from.routesOf('web').some(({ node }) => node === to.name);
