@@ -31,6 +31,11 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
     problems.push(
       `${ENCRYPTION_FLAG}: the other control-plane nodes could not read what the first one writes with this file. List the new key or provider second and set that file; then move it to the front and set the file again`,
     );
+  const dropped = findDroppedKey(rulesOf(before), rulesOf(after));
+  if (dropped !== undefined)
+    problems.push(
+      `${ENCRYPTION_FLAG}: the cluster now encrypts with the key "${dropped}", and could not read its data without it. Keep that key behind the new first one, and remove it in a later change`,
+    );
   return problems;
 }
 
@@ -42,6 +47,13 @@ export const isRemembered = (flag: string): boolean =>
 function rulesOf({ flags, files }: SettingValues): readonly EncryptionRule[] {
   const text = files[flags[ENCRYPTION_FLAG]?.at(-1) ?? ''];
   return text === undefined ? [] : encryptionFile(ENCRYPTION_FLAG).parse(text);
+}
+
+/** The name of a key that the old rules write with, and the new ones lack. */
+function findDroppedKey(old: readonly EncryptionRule[], next: readonly EncryptionRule[]): string | undefined {
+  const kept = next.flatMap(({ providers }) => providers.flatMap(({ keys }) => keys));
+  const written = old.flatMap(({ providers: [writer] }) => writer?.keys.slice(0, 1) ?? []);
+  return written.find((key) => !kept.some(({ name, secret }) => name === key.name && secret.equals(key.secret)))?.name;
 }
 
 /** Whether a process with the old rules has each key that the new rules write with. */

@@ -113,6 +113,9 @@ export const shortfallReasons = { all: 'NoneAvailable', rejected: 'FailedCreate'
 
 export const isHalt = ({ reason }: { readonly reason?: string | undefined }): boolean => reason === 'RolloutHalted';
 
+export const isRejection = ({ reason }: { readonly reason: string }): boolean =>
+  reason === 'ApplyFailed' || reason === 'InvalidOverride';
+
 /** Whether the reason needs action. An unreachable member is reported by itself. */
 export const isFailure = ({ reason = '' }: { readonly reason?: string | undefined }): boolean =>
   !['', 'Progressing', 'ClustersUnreachable'].includes(reason);

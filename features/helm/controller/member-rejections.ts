@@ -3,22 +3,28 @@ import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
-import { pendingOf } from '../../../schemas/federation/federation-report.js';
+import { isRejection, pendingOf } from '../../../schemas/federation/federation-report.js';
 import { type PendingObject, type Placement, PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
 import { keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
 
 interface Rejections {
   readonly namespace: string;
   readonly objects: readonly PendingObject[];
+  /** The Placement's list is full of rejections, so it may omit others. */
+  readonly isCutOff: boolean;
 }
 
-const REJECTED = ['ApplyFailed', 'InvalidOverride'];
+const TOO_MANY = 'Members reject more objects of the namespace than its Placement lists, which may include these.';
 
 const rejectionsView: ViewSpec<Rejections> = {
   type: PLACEMENT_TYPE,
   project(placement) {
-    const objects = pendingOf(placement as Placement).filter(({ reason }) => REJECTED.includes(reason));
-    return objects.length > 0 ? { namespace: placement.metadata.namespace!, objects } : undefined;
+    const pending = pendingOf(placement as Placement);
+    const objects = pending.filter(isRejection);
+    if (objects.length === 0) return undefined;
+    const { objects: all = 0, readyObjects = 0 } = (placement as Placement).status ?? {};
+    const isCutOff = objects.length === pending.length && all - readyObjects > pending.length;
+    return { namespace: placement.metadata.namespace!, objects, isCutOff };
   },
   indexes: { namespace: ({ namespace }) => [namespace] },
 };
@@ -35,11 +41,11 @@ export class MemberRejections {
   /** Describes the first such object. */
   async find(release: { name: string; namespace: string }, client: ResourceClient): Promise<string | undefined> {
     const view = await this.#open();
-    const rejected = [...(view?.by('namespace', release.namespace) ?? [])].flatMap(({ objects }) => objects);
-    for (const { object, message } of rejected)
+    const placements = [...(view?.by('namespace', release.namespace) ?? [])];
+    for (const { object, message } of placements.flatMap(({ objects }) => objects))
       if ((await this.#readReleaseOf(object, release.namespace, client)) === release.name)
         return `${object}: ${message}`;
-    return undefined;
+    return placements.some(({ isCutOff }) => isCutOff) ? TOO_MANY : undefined;
   }
 
   async #open(): Promise<View<Rejections> | undefined> {

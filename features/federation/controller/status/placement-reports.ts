@@ -1,4 +1,5 @@
 /** Collects the outcomes of each namespace's objects, and computes the status of its Placements from them. */
+import { isRejection } from '../../../../schemas/federation/federation-report.js';
 import type {
   PendingObject,
   Placement,
@@ -68,7 +69,7 @@ export class PlacementReports {
     const own = all.filter(({ placements }) => placements.includes(metadata.name));
     const pending = own
       .flatMap(({ object, pending: problem }) => (problem ? [{ object, ...problem }] : []))
-      .sort((a, b) => Number(a.reason === 'Progressing') - Number(b.reason === 'Progressing'));
+      .sort((a, b) => urgencyOf(b) - urgencyOf(a));
     const lost = all.filter(({ overruled }) => overruled.includes(metadata.name));
     const inactive = members.filter(({ isActive }) => !isActive).map(({ name }) => name);
     const unused = listNames(
@@ -99,6 +100,12 @@ export class PlacementReports {
       ),
     };
   }
+}
+
+/** The list is cut off, so it begins with what needs action. HelmCharts rely on finding the rejections in it. */
+function urgencyOf(object: PendingObject): number {
+  if (isRejection(object)) return 2;
+  return object.reason === 'Progressing' ? 0 : 1;
 }
 
 const condition = (type: string, isTrue: boolean, reasons: readonly [string, string], message: string): Condition => ({

@@ -85,13 +85,11 @@ export const settings: Scenario = async (lab, progress) => {
 
   await progress.step('changes', async () => {
     await assertRefused(m1, /--service-cidr cannot be changed/, 'settings', 'set', '--service-cidr', '10.9.0.0/16');
-    await assertRefused(
-      m1,
-      /previous settings were restored.*(host|gateway) on m1/,
-      'settings',
-      'unset',
-      'encryption-config',
-    );
+    await assertRefused(m1, /now encrypts with the key "one"/, 'settings', 'unset', 'encryption-config');
+    const encrypt = ['settings', 'set', '--encryption-config'];
+    await mustRunOn(m1, ...encrypt, put(m1, 'keys.yaml', encryptionConfig('two', 'one')));
+    const withoutOldKey = put(m1, 'keys.yaml', encryptionConfig('two'));
+    await assertRefused(m1, /previous settings were restored.*(host|gateway) on m1/, ...encrypt, withoutOldKey);
     await mustRunOn(m1, 'settings', 'set', '--token-auth-file', put(m1, 'tokens.csv', 'token-of-bob,bob,2\n'));
     await assertKnows(m1, 'token-of-bob', 'bob');
     await mustRunOn(m1, 'settings', 'set', '--dns-upstream', '10.250.0.253');

@@ -180,6 +180,13 @@ test('an encryption key can be used for writes only after all control-plane node
   t.regex(changeProblems(withoutFiles({ '--rebalance': [] }), encrypted('one'), 1).join(), /changed alone/);
 });
 
+test('the key that the cluster writes with cannot be removed', (t) => {
+  t.regex(changeProblems(encrypted('one', 'identity'), encrypted('two', 'identity'), 1).join(), /the key "one"/);
+  t.regex(changeProblems(encrypted('one'), withoutFiles(), 1).join(), /the key "one"/);
+  t.deepEqual(changeProblems(encrypted('two', 'one'), encrypted('two'), 1), []);
+  t.deepEqual(changeProblems(encrypted('identity', 'one'), withoutFiles(), 1), []);
+});
+
 test('a machine is rejected if its version would ignore a setting, or if it expects another value', (t) => {
   const settings = { ...encrypted('one'), revision: 1 };
   const old = { id: '', secret: '', machine: { name: 'm2', keys: {} } };
