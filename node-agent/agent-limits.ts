@@ -1,5 +1,7 @@
 /** The agent's intervals and limits. */
 export const agentLimits = {
+  /** A runtime that takes longer to say how it is counts as down. The kubelet allows as long. */
+  runtimeStatusMs: 30_000,
   /** Short enough to detect a silent node within seconds. A heartbeat that changes nothing needs no commit. */
   heartbeatMs: 5_000,
   /**

@@ -160,7 +160,7 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   private async queryInfo(): Promise<DockerInfo> {
-    if (!(await this.engine.isPodman())) return this.engine.call((docker) => docker.info());
+    if (!(await this.engine.isPodman())) return this.engine.promptly((docker) => docker.info());
     const nowMs = this.options.clock.monotonic();
     if (!this.podmanInfo || nowMs - this.podmanInfo.atMs > PODMAN_INFO_TTL_MS) {
       const { queryPodmanInfo } = await import('./docker/podman.js');

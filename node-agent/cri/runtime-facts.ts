@@ -1,4 +1,5 @@
 /** Finds out what a CRI runtime supports, and where it looks for CNI plug-ins. */
+import { agentLimits } from '../agent-limits.js';
 import { existsSync } from 'node:fs';
 import { RuntimeError, type RuntimeInfo } from '../containers/container-runtime.js';
 import { type CriClient, isUnimplemented } from './cri-client.js';
@@ -37,7 +38,7 @@ export function parseInfo<T>(text: string | undefined): Partial<T> {
 
 /** Returns the message of a condition, such as `NetworkReady`, that is not true. */
 export async function findUnreadiness(client: CriClient, type: string): Promise<string | undefined> {
-  const { status } = await client.call(cri.status, {});
+  const { status } = await client.call(cri.status, {}, { deadlineMs: agentLimits.runtimeStatusMs });
   const condition = status?.conditions?.find((candidate) => candidate.type === type);
   return condition?.isTrue ? undefined : (condition?.message ?? `${type} is false`);
 }

@@ -1,5 +1,5 @@
 /** Finds what is wrong with a pod. Pure. */
-import { controllerOf, keyOf, type Pod } from '../../../schemas/meta/object.js';
+import { type ContainerStatus, controllerOf, keyOf, type Pod } from '../../../schemas/meta/object.js';
 import { describeExit, findInContainer, logOf } from './container-findings.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 import { findJobFailure } from './workload-findings.js';
@@ -30,7 +30,7 @@ export function findInPod(pod: Pod): Finding[] {
   });
   if (found.length > 0) return found;
   const hasStarted = statuses.some(({ state }) => state?.running ?? state?.terminated);
-  return hasStarted ? findLostNode(pod) : findBlockedStart(pod);
+  return hasStarted ? [...findLostNode(pod), ...findLostRuntime(pod)] : findBlockedStart(pod);
 }
 
 function findStuckDeletion(pod: Pod): Finding {
@@ -140,4 +140,16 @@ function findLostNode(pod: Pod): Finding[] {
   }
   const cause = `The pod's node ${pod.spec.nodeName} has stopped reporting.`;
   return [{ ...common, cause, advice: 'Ask an administrator to check the node.' }];
+}
+
+/** A container without probes stops being ready only when its node cannot observe it. */
+function findLostRuntime(pod: Pod): Finding[] {
+  const sinceMs = sinceOf(pod, conditionWith(pod, 'ContainersReady', 'False'));
+  const isUnobserved = ({ ready, started, state }: ContainerStatus): boolean =>
+    !ready && started === true && timeOr(pod, state?.running?.startedAt) + SECOND < sinceMs;
+  const hasProbes = pod.spec.containers.some(({ readinessProbe, startupProbe }) => readinessProbe ?? startupProbe);
+  if (hasProbes || !pod.status?.containerStatuses?.some(isUnobserved)) return [];
+  const cause = `Node ${pod.spec.nodeName} cannot confirm that the pod's containers run.`;
+  const advice = "Ask an administrator to check the node's container runtime.";
+  return [{ reason: 'NotReady', sinceMs, graceMs: PENDING_GRACE_MS, cause, advice }];
 }

@@ -90,3 +90,19 @@ test('a volume that is missing after a reboot blocks its pod from then on, until
   await record('Pulling', 1, 1);
   t.is(await eventOf(), undefined);
 });
+
+test('a pod without probes that is no longer ready names its node, and one that has just started does not', (t) => {
+  const causesOf = (lastTransitionTime: string) => {
+    const state = { running: { startedAt: '2027-01-01T00:00:00Z' } };
+    const status = {
+      phase: 'Running',
+      startTime: state.running.startedAt,
+      conditions: [{ type: 'ContainersReady', status: 'False', lastTransitionTime }],
+      containerStatuses: [{ name: 'app', ready: false, started: true, restartCount: 0, state }],
+    };
+    const pod = { metadata: { name: 'web' }, spec: { nodeName: 'm1', containers: [{ name: 'app' }] }, status };
+    return findInPod(pod as never).map(({ cause }) => cause);
+  };
+  t.deepEqual(causesOf('2027-01-01T01:00:00Z'), ["Node m1 cannot confirm that the pod's containers run."]);
+  t.deepEqual(causesOf('2027-01-01T00:00:00Z'), []);
+});
