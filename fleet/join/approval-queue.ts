@@ -54,3 +54,9 @@ export function withDecision(token: TokenRecord, name: string, state: Applicant[
   const applicants = token.enrolment?.applicants?.map((other) => (other.name === name ? { ...other, state } : other));
   return { ...token, enrolment: { applicants } };
 }
+
+/** Each machine that is approved and has not joined yet will take one of the token's uses. */
+export function hasUseFor({ usesLeft, enrolment }: TokenRecord, name: string): boolean {
+  const approved = enrolment?.applicants?.filter((other) => other.state === 'Approved' && other.name !== name) ?? [];
+  return approved.length < usesLeft;
+}

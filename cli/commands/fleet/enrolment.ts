@@ -1,5 +1,5 @@
 /** `troupe enrolment`: creates, lists and revokes enrolment tokens, and decides on the machines that wait for approval. */
-import { withDecision } from '../../../fleet/join/approval-queue.js';
+import { hasUseFor, withDecision } from '../../../fleet/join/approval-queue.js';
 import type { Applicant, TokenRecord } from '../../../schemas/fleet/token-record.js';
 import { createJoinToken, readTokens, tokenContextOf } from '../../../fleet/join/join-tokens.js';
 import { assertOwnCluster, type MachinesOptions, withCluster } from '../../../fleet/state/cluster-access.js';
@@ -123,6 +123,10 @@ export function decideEnrolment(
         throw new Error(`machine ${name} has not applied: \`${followUpLine('enrolment')}\` lists those that have`);
       if (another)
         throw new Error(`machine ${name} has applied with several tokens: choose one with --token ${token.id}`);
+      if (state === 'Approved' && !hasUseFor(token.value, name))
+        throw new Error(
+          `the token of ${name} has no use left for it: deny another approved machine, or give this one a new token from \`${followUpLine('enrolment', ['create'])}\``,
+        );
       if (
         await records.replace(tokenSecretName(token.id), 'token', withDecision(token.value, name, state), token.version)
       )

@@ -1,7 +1,7 @@
 /** Admission with tokens for a site and with enrolment tokens, on records in memory. */
 import test from 'ava';
 import { admitMachine } from '../../../../fleet/join/admit-machine.js';
-import { APPLICANTS_MAX, withDecision } from '../../../../fleet/join/approval-queue.js';
+import { APPLICANTS_MAX, hasUseFor, withDecision } from '../../../../fleet/join/approval-queue.js';
 import type { Applicant, TokenRecord } from '../../../../schemas/fleet/token-record.js';
 import { createJoinToken, readTokens, type TokenOptions } from '../../../../fleet/join/join-tokens.js';
 import { hashOf } from '../../../../schemas/fleet/token-rules.js';
@@ -250,4 +250,13 @@ test('a control-plane node cannot repeat an interrupted join at another address'
   await at('10.0.0.2');
   await t.throwsAsync(at('10.0.0.12'), { message: /already joined at 10\.0\.0\.2: .*--node-ip 10\.0\.0\.2/ });
   await t.notThrowsAsync(at('10.0.0.2'));
+});
+
+test('a token has no use for more approved machines than can join with it', (t) => {
+  const applicants = [
+    { name: 'a', state: 'Approved' },
+    { name: 'b', state: 'Pending' },
+  ];
+  const hasUse = (usesLeft: number, name: string) => hasUseFor({ usesLeft, enrolment: { applicants } } as never, name);
+  t.deepEqual([hasUse(1, 'a'), hasUse(1, 'b'), hasUse(2, 'b')], [true, false, true]);
 });
