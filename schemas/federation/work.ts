@@ -16,6 +16,8 @@ export const ADOPTED_ANNOTATION = 'troupe.dev/adopted';
 export const HUB_JOB_ANNOTATION = 'troupe.dev/hub-job';
 /** On a pod that was created through the hub, and on a `Sweep` tombstone: the UID of the hub's namespace. */
 export const HUB_NAMESPACE_ANNOTATION = 'troupe.dev/hub-namespace';
+/** On a member's Namespace: `HUB/UID`, the hub and its namespace for which it was last applied. */
+export const ORIGIN_ANNOTATION = 'troupe.dev/origin';
 /** Marks a claim that a StatefulSet from the hub has left in a member. The value is `true`. */
 export const LEFT_CLAIM_ANNOTATION = 'troupe.dev/left-by-hub';
 /**

@@ -40,6 +40,8 @@ export interface WorkItem {
   readonly hasFinished?: boolean;
   /** For `runOnce`: the UID of the hub's Job. Unlike the Work's, it stays the same when the member rejoins. */
   readonly jobUid?: string | undefined;
+  /** The UID of the hub's namespace that is the Work's object, or that holds it. Earlier hubs recorded only the former. */
+  readonly namespaceUid?: string | undefined;
 }
 
 /** Maps a Work's name to its WorkItem as JSON text, which takes less memory than the parsed form. */

@@ -71,6 +71,20 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     '',
   ],
   [
+    "a recreated namespace inherits its predecessor's data",
+    'features/federation/member-agent/namespace-origins.js',
+    'integration/federation/namespace-origins',
+    'if (remainder === undefined)',
+    'if (true)',
+  ],
+  [
+    "a recreated namespace deletes its predecessor's objects",
+    'features/federation/member-agent/work-applier.js',
+    'integration/federation/namespace-origins',
+    '&& state.isForeign',
+    '&& false',
+  ],
+  [
     'a Job that is applied again conflicts with itself',
     'features/federation/member-agent/work-applier.js',
     'integration/federation/hub-restore',

@@ -115,7 +115,9 @@ export class Hub {
     if (hasEarlier && (await takeOverRetained(source, allWorks, client))) return again(0);
     const own = allWorks.filter((work) => work.sourceUid === source.object.metadata.uid && !work.isTombstone);
     const works = new Map(own.map((work) => [work.member, work]));
-    const state: ObjectState = { source, scope, renderer: this.#rendererOf(source, scope), works, allWorks };
+    const namespaceUid = namespace ? this.#views.get('namespaces', namespace)?.metadata.uid : undefined;
+    const renderer = this.#rendererOf(source, scope);
+    const state: ObjectState = { source: { ...source, namespaceUid }, scope, renderer, works, allWorks };
     this.#sizes.set(id, allWorks.length);
     this.#running.add(id);
     try {

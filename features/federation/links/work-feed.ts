@@ -19,12 +19,14 @@ const WAITING_MAX = 4_096;
 export function itemTextOf(work: Work): string {
   const { uid, generation = 1 } = work.metadata;
   const { source, ...spec } = work.spec;
-  const jobUid = spec.runOnce && typeof source?.['uid'] === 'string' ? source['uid'] : undefined;
+  const textAt = (field: string): string | undefined =>
+    typeof source?.[field] === 'string' ? source[field] : undefined;
   return JSON.stringify({
     uid,
     generation,
     spec,
-    jobUid,
+    jobUid: spec.runOnce ? textAt('uid') : undefined,
+    namespaceUid: textAt(source?.['type'] === 'namespaces' ? 'uid' : 'namespaceUid'),
     ...(hasJobResult(work) && { hasFinished: true }),
   } satisfies WorkItem);
 }

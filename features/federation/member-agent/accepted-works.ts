@@ -16,7 +16,10 @@ import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { SavedMark, SavedWork, WorkStore } from './work-store.js';
 
-export type AcceptedWork = Pick<SavedWork, 'digest' | 'text'>;
+export interface AcceptedWork extends Pick<SavedWork, 'digest' | 'text'> {
+  /** A restored hub has written this Work again, and all its Works say what the member already runs. */
+  readonly isRewritten?: boolean;
+}
 
 export interface AcceptedWorksListener {
   /** The Work has changed, or the hub no longer has it. */
@@ -107,6 +110,8 @@ export class AcceptedWorks {
     if (!isSameHistory(mark, verdict.mark)) return;
     const changes = this.#findChanges();
     if (verdict.history === 'lost' && !this.#areEquivalent(changes)) return this.#setChecked(mark, true);
+    if (verdict.history === 'lost')
+      for (const [name, work] of changes) changes.set(name, { ...work!, isRewritten: true });
     const isContinued = verdict.history === 'known' && isSameHistory(mark, this.#mark);
     if (isContinued && mark.revision < this.#mark!.revision) return; // From a host whose cache is behind.
     if (isContinued && changes.size === 0 && this.#savedMark === this.#mark) return this.#setChecked(mark, false);

@@ -39,6 +39,8 @@ const RESYNC_MS = 600_000;
 export interface MemberAgentDependencies {
   readonly name: string;
   readonly bus: Bus;
+  /** Stays the same when the member joins this hub again. */
+  readonly hubId?: string | undefined;
   readonly api: MemberApi;
   readonly clock: Clock;
   readonly random: Random;

@@ -1,4 +1,5 @@
 /** Reconciles the member with its accepted Works, with or without the hub, and reports the result of each. */
+import { finishOf } from '../../../actors/controllers/workloads/job/job-finish.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Turn } from '../../../runtime/process/turn.js';
@@ -16,11 +17,12 @@ import {
 import { parseExactly } from '../../../schemas/json/slow-json.js';
 import type { WorkItem } from '../../../schemas/messages/member-link.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { Job, KubeObject } from '../../../schemas/meta/object.js';
 import type { AcceptedWork } from './accepted-works.js';
 import { findEscalation, isRoleBinding } from './find-escalation.js';
-import { ManagedObject, type ObjectOutcome } from './managed-object.js';
+import { ManagedObject, type ObjectOutcome, ownerOf } from './managed-object.js';
 import type { MemberApi } from './member-api.js';
+import { NamespaceOrigins } from './namespace-origins.js';
 import { ObjectWatches } from './object-watches.js';
 import type { StatusReporter } from './status-reporter.js';
 import { awaitsSweep, isSweep, sweepNamespace } from './sweep-namespace.js';
@@ -41,6 +43,7 @@ export interface WorkApplierDependencies {
   readonly reporter: Pick<StatusReporter, 'set' | 'forget'>;
   readonly accepted: (name: string) => AcceptedWork | undefined;
   readonly isWithheld: (name: string, uid: string) => boolean;
+  readonly hubId?: string | undefined;
   /** Every saved Work has been reconciled once. */
   readonly onStarted: () => void;
   /** Receives the last manifests of a Work that is gone. */
@@ -57,6 +60,8 @@ interface WorkState {
   failures: number;
   /** For `runOnce`: the member's Job has had a Work of this name without interruption. */
   continuesJob?: boolean;
+  /** The member's objects of these names are another namespace's, so a tombstone must leave them alone. */
+  isForeign?: boolean;
   /** The digest of the version whose status has been reported. */
   reported?: string;
   /** For `runOnce`: the last state that the watch has seen, because a Job may be deleted as soon as it finishes. */
@@ -80,6 +85,7 @@ export class WorkApplier {
   readonly #unvisited: Set<string>;
   readonly #queue: WorkQueue;
   readonly #watches: ObjectWatches;
+  readonly #origins: NamespaceOrigins;
 
   constructor(
     saved: readonly SavedWork[],
@@ -87,6 +93,7 @@ export class WorkApplier {
   ) {
     this.#queue = new WorkQueue(deps.clock, deps.turn, CONCURRENCY, (name) => this.#run(name));
     this.#watches = new ObjectWatches(deps.api, deps.signal, (name, object) => this.#handleObject(name, object));
+    this.#origins = new NamespaceOrigins(deps);
     for (const work of saved) this.#states.set(work.name, { saved: work, objects: new Map(), failures: 0 });
     this.#unvisited = new Set(this.#states.keys());
     deps.signal.addEventListener('abort', () => this.#queue.stop());
@@ -180,12 +187,9 @@ export class WorkApplier {
   }
 
   /** Rejects if the object cannot be read. */
-  async #reconcileObject(
-    name: string,
-    manifest: Manifest,
-    { spec, uid, hasFinished, jobUid }: WorkItem,
-    state: WorkState,
-  ): Promise<ObjectOutcome> {
+  async #reconcileObject(name: string, manifest: Manifest, item: WorkItem, state: WorkState): Promise<ObjectOutcome> {
+    const { spec, uid, hasFinished, jobUid } = item;
+    if (spec.tombstone && state.isForeign) return {};
     const tombstone = spec.tombstone && removalOf(manifest) === 'Stop' ? 'Delete' : spec.tombstone;
     if (tombstone === 'Orphan' && isSweep(manifest) && !isAgentsOwn(manifest))
       return sweepNamespace(manifest, this.deps);
@@ -197,6 +201,9 @@ export class WorkApplier {
     const managed = state.objects.get(idOf(manifest)) ?? new ManagedObject(name, { api, clock, isLive });
     state.objects.set(idOf(manifest), managed);
     if (!(await this.#watches.watch(manifest))) this.#queue.addAfter(name, POLL_MS);
+    const foreign = spec.tombstone ? undefined : await this.#origins.findConflict(manifest, item);
+    state.isForeign = foreign !== undefined;
+    if (foreign) return { error: foreign };
     const found = await api.get(manifest);
     const isBinding = isRoleBinding(manifest) && spec.tombstone !== 'Delete';
     const error = isBinding ? await findEscalation(manifest, found, this.deps) : undefined;
@@ -211,15 +218,20 @@ export class WorkApplier {
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && (hasFinished || state.saved?.ran) && (!found || found.metadata.deletionTimestamp)) return {};
     const isOtherJob = jobUid && (found?.metadata.annotations?.[HUB_JOB_ANNOTATION] ?? jobUid) !== jobUid;
-    if (isOtherJob && !hasFinished && !spec.adopt && !state.continuesJob)
-      return {
-        error: new StatusError(
-          409,
-          'AlreadyExists',
-          'the member has another Job of this name: delete it there, or adopt it',
-        ),
-      };
-    return managed.apply(jobUid ? withJobUid(manifest, jobUid) : manifest, found, spec, state.saved!.digest);
+    if (isOtherJob && !hasFinished && !spec.adopt && !state.continuesJob) return this.#meetOtherJob(name, found!);
+    const marked = jobUid ? withJobUid(manifest, jobUid) : this.#origins.mark(manifest, item);
+    return managed.apply(marked, found, spec, state.saved!.digest);
+  }
+
+  /** The member ran this Job for the hub before it joined again. Only Helm's hooks are known to be safe to repeat. */
+  async #meetOtherJob(work: string, job: KubeObject): Promise<ObjectOutcome> {
+    const { annotations, uid, deletionTimestamp } = job.metadata;
+    if (!annotations?.['helm.sh/hook'] || ownerOf(job) !== work || !finishOf(job as Job)) {
+      const message = 'the member has another Job of this name: delete it there, or adopt it';
+      return { error: new StatusError(409, 'AlreadyExists', message) };
+    }
+    if (!deletionTimestamp) await this.deps.api.delete(job, uid);
+    return { error: new StatusError(409, 'Conflict', 'the earlier run of this hook is being deleted') };
   }
 
   /** The state changes first, so that a Job is not created again while its record cannot be written. */

@@ -17,6 +17,8 @@ import { replicasIn } from './work-view.js';
 import { readRetained } from './release-retained.js';
 
 export interface Source extends ObjectAddress {
+  /** Lets a member tell the object's namespace from an earlier or later one of the same name. */
+  readonly namespaceUid?: string | undefined;
   readonly id: string;
   readonly kind: KindDefinition;
   readonly object: KubeObject;

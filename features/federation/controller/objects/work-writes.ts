@@ -40,7 +40,7 @@ function isShared(id: string): boolean {
   return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
 }
 
-function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target): WorkSpec {
+function specOf({ id, type, key, kind, object, namespaceUid }: Source, rendered: Rendered, target: Target): WorkSpec {
   const { manifest, revision } = rendered;
   const { replicas, memberOwnsReplicas, labels } = target;
   const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
@@ -49,6 +49,7 @@ function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, tar
     key,
     uid: object.metadata.uid,
     revision,
+    ...(namespaceUid && { namespaceUid }),
     ...(countPaths && { countPaths }),
     ...(labels && { labels: { ...labels } }),
   };

@@ -1,4 +1,5 @@
 /** Runs the agent for as long as its cluster is a member: it follows the membership's Secret and keeps the hub dialed. */
+import { createHash } from 'node:crypto';
 import type { ProxyVariables } from '../../../../bus/dial/proxy.js';
 import { createPeerBus } from '../../../../bus/peer/peer-bus.js';
 import { memberDisplacedSubject, memberTrustSubject } from '../../../../bus/subjects.js';
@@ -105,7 +106,9 @@ export async function runSession(
   const { bus, connection } = createPeerBus('agent', options, (problem) => logger.warn({}, problem));
   const openGateway: OpenGateway = async (rules) =>
     new (await import('./gateway/tls-gateway.js')).TlsGateway(rules, options);
-  const agent = new MemberAgent({ ...options, name, bus, api, ...(!current().isWithoutServices && { openGateway }) });
+  const hubId = createHash('sha256').update(current().caPem.trim()).digest('hex').slice(0, 16);
+  const services = !current().isWithoutServices && { openGateway };
+  const agent = new MemberAgent({ ...options, name, bus, api, hubId, ...services });
   agent.start();
   serveProxy(bus, name, options.endpoint);
   bus.subscribe(memberTrustSubject, (caPem) => {

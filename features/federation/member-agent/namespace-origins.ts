@@ -1,0 +1,119 @@
+/**
+ * Keeps a namespace of the hub away from the data of another one with the same name. The member's namespace outlives the
+ * hub's, and misses its deletion if the member has left or is deselected, or if the hub is restored.
+ */
+import { StatusError } from '../../../schemas/errors.js';
+import { workNameOf } from '../../../schemas/federation/allocation.js';
+import { isReleased } from '../../../schemas/federation/federated-namespace.js';
+import {
+  ADOPTED_ANNOTATION,
+  HUB_NAMESPACE_ANNOTATION,
+  type Manifest,
+  ORIGIN_ANNOTATION,
+} from '../../../schemas/federation/work.js';
+import type { WorkItem } from '../../../schemas/messages/member-link.js';
+import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
+import type { AcceptedWork } from './accepted-works.js';
+import { CLAIM_KIND, isLeftClaim } from './left-claims.js';
+import { ownerOf } from './managed-object.js';
+import { type MemberApi, type ObjectKind, unlessOffLimits } from './member-api.js';
+
+/** The kinds that hold data, or through which it can be read. */
+const DATA_KINDS: readonly ObjectKind[] = [
+  CLAIM_KIND,
+  { apiVersion: 'apps/v1', kind: 'StatefulSet' },
+  { apiVersion: 'apps/v1', kind: 'Deployment' },
+  { apiVersion: 'v1', kind: 'Secret' },
+  { apiVersion: 'v1', kind: 'ConfigMap' },
+  { apiVersion: 'v1', kind: 'Pod' },
+];
+
+export interface NamespaceOriginsDependencies {
+  readonly api: MemberApi;
+  readonly accepted: (name: string) => AcceptedWork | undefined;
+  /** Differs at another hub, which takes over the namespaces as they are. */
+  readonly hubId?: string | undefined;
+}
+
+function isRemainder(object: KubeObject): boolean {
+  const { annotations = {}, deletionTimestamp } = object.metadata;
+  if (deletionTimestamp || annotations[ADOPTED_ANNOTATION] || isReleased(object.metadata)) return false;
+  if (isLeftClaim(object)) return true;
+  return !controllerOf(object) && (ownerOf(object) ?? annotations[HUB_NAMESPACE_ANNOTATION]) !== undefined;
+}
+
+const conflict = (message: string): StatusError => new StatusError(409, 'AlreadyExists', message);
+
+export class NamespaceOrigins {
+  /** By name, the UID of the hub's namespace that the member's is known to belong to. */
+  readonly #verified = new Map<string, string>();
+
+  constructor(private readonly deps: NamespaceOriginsDependencies) {}
+
+  /** Adds the record to a Namespace. */
+  mark(manifest: Manifest, { namespaceUid }: WorkItem): Manifest {
+    if (namespaceUid === undefined || manifest.kind !== 'Namespace') return manifest;
+    const annotations = { ...manifest.metadata.annotations, [ORIGIN_ANNOTATION]: `${this.#prefix}${namespaceUid}` };
+    return { ...manifest, metadata: { ...manifest.metadata, annotations } };
+  }
+
+  /** Why the manifest must not be applied. Rejects if the member cannot be read. */
+  async findConflict({ kind, metadata }: Manifest, { namespaceUid }: WorkItem): Promise<StatusError | undefined> {
+    if (metadata.namespace) return this.#checkObject(metadata.namespace, namespaceUid);
+    return kind === 'Namespace' && namespaceUid ? this.#checkNamespace(metadata.name, namespaceUid) : undefined;
+  }
+
+  get #prefix(): string {
+    return `${this.deps.hubId ?? 'hub'}/`;
+  }
+
+  async #checkNamespace(name: string, uid: string): Promise<StatusError | undefined> {
+    const recorded = await this.#readRecord(name);
+    if (recorded === undefined || recorded === uid || this.#workOf(name)?.isRewritten) return undefined;
+    this.#verified.delete(name);
+    const remainder = await this.#findRemainder(name);
+    if (remainder === undefined) return undefined;
+    return conflict(
+      `the member has ${remainder} of another namespace named ${name}: delete the namespace there, or remove its annotation ${ORIGIN_ANNOTATION} to hand its data over`,
+    );
+  }
+
+  /**
+   * Objects wait until the namespace's own Work has renewed the record, so that none is taken for a remainder. That Work
+   * may arrive after them, and a deselected member has none.
+   */
+  async #checkObject(namespace: string, ownUid: string | undefined): Promise<StatusError | undefined> {
+    const text = this.#workOf(namespace)?.text;
+    const item = text === undefined ? undefined : (JSON.parse(text) as WorkItem);
+    const uid = item && !item.spec.tombstone ? item.namespaceUid : ownUid;
+    if (uid === undefined || this.#verified.get(namespace) === uid) return undefined;
+    const recorded = await this.#readRecord(namespace);
+    if (recorded !== undefined && recorded !== uid)
+      return conflict(
+        `the member's namespace ${namespace} belongs to another one of that name: see Namespace/${namespace}`,
+      );
+    this.#verified.set(namespace, uid);
+    return undefined;
+  }
+
+  #workOf(namespace: string): AcceptedWork | undefined {
+    return this.deps.accepted(workNameOf('namespaces', namespace));
+  }
+
+  /** The UID of this hub's namespace that the member's was last applied for. */
+  async #readRecord(name: string): Promise<string | undefined> {
+    const ref = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
+    const found = await this.deps.api.get(ref).catch(unlessOffLimits);
+    const record = found?.metadata.annotations?.[ORIGIN_ANNOTATION];
+    return record?.startsWith(this.#prefix) ? record.slice(this.#prefix.length) : undefined;
+  }
+
+  async #findRemainder(namespace: string): Promise<string | undefined> {
+    for (const kind of DATA_KINDS) {
+      const objects = await this.deps.api.list({ ...kind, namespace }).catch(unlessOffLimits);
+      const found = objects?.find(isRemainder);
+      if (found) return `the ${kind.kind} ${found.metadata.name}`;
+    }
+    return undefined;
+  }
+}
