@@ -21,7 +21,7 @@ import { delegate, hasFinalizer, setFinalizer, writeStatus } from './chart-reque
 import { deployChart } from './deploy-chart.js';
 import { type HelmSlots, type Purpose, QUEUED_MS } from './helm-slots.js';
 import type { MemberRejections } from './member-rejections.js';
-import { newestFirst, ReleaseHistory } from './release-history.js';
+import { isManagedByChart, newestFirst, ReleaseHistory } from './release-history.js';
 import type { ReleaseLocks } from './release-locks.js';
 import { type SecretFacts, secretsView } from './secrets-view.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
@@ -149,6 +149,11 @@ export class ChartReconciler {
     if (!hasFinalizer(chart)) return done;
     if (chart.spec.deletionPolicy !== 'Uninstall' || rival || revisions.length === 0)
       return setFinalizer(chart, false, client);
+    if (chart.status?.appliedInputs === undefined && !isManagedByChart(revisions)) {
+      const message = 'The release was not uninstalled, because this HelmChart has not deployed it.';
+      this.context.events.record(chart, 'Warning', 'ReleaseKept', message);
+      return setFinalizer(chart, false, client);
+    }
     if (chart.spec.suspend) {
       await writeStatus(
         chart,

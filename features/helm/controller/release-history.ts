@@ -40,6 +40,11 @@ export const newestFirst = (revisions: Iterable<Revision>): Revision[] =>
 
 export const isPending = ({ status }: Revision): boolean => status.startsWith('pending-');
 
+/** False for a release that someone installed with Helm, and that a HelmChart has at most failed to upgrade. */
+export const isManagedByChart = (revisions: readonly Revision[]): boolean =>
+  revisions.some(({ isOurs, status }) => isOurs && status !== 'failed') ||
+  (revisions.length > 0 && revisions.every(({ isOurs }) => isOurs));
+
 export const secretPath = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/secrets/${encodeURIComponent(name)}`;
 

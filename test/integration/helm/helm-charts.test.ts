@@ -133,6 +133,18 @@ inNamespace('a deleted service account does not block the deletion of a HelmChar
   t.deepEqual(await ns.history('app'), ['deployed']);
 });
 
+inNamespace('deleting a HelmChart that has deployed nothing keeps the release that Helm installed', async (t, ns) => {
+  const file = path.join(troupe!.dataDirectory, 'mine.tgz');
+  writeFileSync(file, chartArchive(plain));
+  await promisify(execFile)(helmPath!, ['install', 'app', file, '-n', ns.name, '--kubeconfig', troupe!.kubeconfig]);
+  const spec = { ...content(plain), digest: `sha256:${'0'.repeat(64)}`, deletionPolicy: 'Uninstall' as const };
+  const chart = await ns.install('app', spec);
+  await waitFor(async () => (await ns.get(chart)).status?.failures);
+  await ns.send('DELETE', ns.path(chart));
+  await waitFor(async () => !(await ns.get(chart)));
+  t.deepEqual(await ns.history('app'), ['deployed']);
+});
+
 const definition = (plural: string, ...fields: string[]) => {
   const openAPIV3Schema = {
     type: 'object',
