@@ -21,6 +21,8 @@ export interface DestinationRequest {
   readonly contentType: string;
   readonly body: string;
   readonly timeoutMs: number;
+  /** Tests the Secret, the address and the certificate, and posts nothing. */
+  readonly onlyConnects?: boolean;
 }
 
 export type DestinationResponse = Omit<HttpsResponse, 'body'> & {
@@ -41,7 +43,7 @@ const SERVICE_HOST = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local)?\.?$/;
 export async function callDestination(
   { bus, caches, random }: DestinationDependencies,
   spec: DestinationSpec,
-  { path, contentType, body, timeoutMs }: DestinationRequest,
+  { path, contentType, body, timeoutMs, onlyConnects }: DestinationRequest,
 ): ReturnType<CallDestination> {
   const secret = await readSecret(caches, spec.secretName);
   if (spec.url && secret('url'))
@@ -66,6 +68,7 @@ export async function callDestination(
       tls,
       headers,
       body: Buffer.from(body),
+      onlyConnects,
       ...limits,
     });
     const text = response.body.toString();

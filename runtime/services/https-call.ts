@@ -30,6 +30,8 @@ export interface UrlCall {
   /** The timeout for the whole call, from connecting to the last byte of the response. */
   readonly timeoutMs: number;
   readonly responseBytesMax?: number;
+  /** Closes the connection without a request, and resolves with the status 204. */
+  readonly onlyConnects?: boolean | undefined;
 }
 
 export interface HttpsCall extends UrlCall {
@@ -117,10 +119,15 @@ async function requestWithFallbacks(
   }
   const [next, ...rest] = others;
   return route.dial({ signal }).then(
-    (socket) => sendRequest(socket, key, route, call, signal),
+    (socket) => (call.onlyConnects ? hangUp(socket) : sendRequest(socket, key, route, call, signal)),
     (error: unknown) =>
       next && !signal.aborted ? requestWithFallbacks(next, rest, call, signal) : Promise.reject(error),
   );
+}
+
+function hangUp(socket: Duplex): HttpsResponse {
+  socket.destroy();
+  return { status: 204, body: Buffer.alloc(0) };
 }
 
 /** Rejects when the signal aborts, and closes a connection that is established after that. */

@@ -5,7 +5,7 @@ import type { CallDestination, DestinationResponse } from '../../../runtime/serv
 import { RetryAfter } from '../../../runtime/services/retry-after.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { AlertReceiver } from '../../../schemas/monitoring/alert-receiver.js';
+import type { AlertReceiver, FiringAlert } from '../../../schemas/monitoring/alert-receiver.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
 import {
   type AlertChanges,
@@ -40,9 +40,14 @@ interface Memory {
 const SEARCH_FRESH_MS = 5_000;
 /** A problem that returns within this time is neither resolved nor announced again. */
 const RESOLVE_AFTER_MS = 25_000;
+/** The hub sees no restarts. A crash loop in a member looks available between them, and then has a new grace period. */
+const RESOLVE_DOWN_AFTER_MS = 5 * 60_000;
 const REPEAT_MS = 60_000;
 const POST_MS = 10_000;
 const SEARCH_MS = 60_000;
+
+const resolveAfterMs = ({ labels }: FiringAlert): number =>
+  labels['reason'] === 'WorkloadDown' ? RESOLVE_DOWN_AFTER_MS : RESOLVE_AFTER_MS;
 
 export function createAlertPoster(deps: AlertPosterDependencies): AlertPoster {
   const finder = new ProblemFinder(deps);
@@ -90,11 +95,12 @@ export class AlertPoster {
       firing.map(fingerprintOf).map((id) => [id, (current.has(id) ? undefined : memory.seenMs.get(id)) ?? nowMs]),
     );
     memory.seenMs = seenMs;
-    const changes = changesOf(alerts, firing, (id) => nowMs - seenMs.get(id)! >= RESOLVE_AFTER_MS);
+    const changes = changesOf(alerts, firing, (id, alert) => nowMs - seenMs.get(id)! >= resolveAfterMs(alert));
     const isChanged = changes.started.length + changes.resolved.length > 0;
+    const isDue = isChanged || nowMs - memory.postedMs >= REPEAT_MS;
     // Alertmanager also gets an empty list, which tests the connection. A webhook would show that to people.
-    const isDue = isChanged || (spec.type === 'Alertmanager' && nowMs - memory.postedMs >= REPEAT_MS);
-    const failure = isDue ? await this.#send(receiver, changes, memory) : undefined;
+    const onlyConnects = !isChanged && spec.type !== 'Alertmanager';
+    const failure = isDue ? await this.#send(receiver, changes, memory, onlyConnects) : undefined;
     if (isDue) memory.postedMs = failure === undefined ? nowMs : Number.NEGATIVE_INFINITY;
     if (failure !== undefined)
       return { firing, unposted: changes.started.map(toUnposted), conditions: ready('False', 'PostFailed', failure) };
@@ -107,14 +113,25 @@ export class AlertPoster {
   }
 
   /** Returns the cause of a failure. */
-  async #send({ metadata, spec }: AlertReceiver, changes: AlertChanges, memory: Memory): Promise<string | undefined> {
+  async #send(
+    { metadata, spec }: AlertReceiver,
+    changes: AlertChanges,
+    memory: Memory,
+    onlyConnects: boolean,
+  ): Promise<string | undefined> {
     const nowMs = this.deps.clock.now();
     const [path, body] =
       spec.type === 'Alertmanager'
         ? ['/api/v2/alerts', alertmanagerBody(changes, nowMs)]
         : ['', webhookBody(metadata.name, changes, nowMs)];
     try {
-      const request = { path, contentType: 'application/json', body: JSON.stringify(body), timeoutMs: POST_MS };
+      const request = {
+        path,
+        contentType: 'application/json',
+        body: JSON.stringify(body),
+        timeoutMs: POST_MS,
+        onlyConnects,
+      };
       const { status, explanation } = await memory.retryAfter.call(() => this.deps.call(spec, request));
       if (status >= 200 && status < 300) return undefined;
       return `the server responded with status ${status}${explanation ? `: ${explanation}` : ''}`;

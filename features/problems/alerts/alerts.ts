@@ -89,7 +89,7 @@ function alertsOf(problems: readonly Problem[], own: AlertReceiver['spec']['labe
 export function changesOf(
   alerts: readonly Alert[],
   firing: readonly FiringAlert[],
-  isOver: (fingerprint: string) => boolean,
+  isOver: (fingerprint: string, alert: FiringAlert) => boolean,
 ): AlertChanges {
   const known = new Map(firing.map((alert) => [fingerprintOf(alert), alert]));
   const current = new Map(alerts.map((alert) => [fingerprintOf(alert), alert]));
@@ -98,7 +98,7 @@ export function changesOf(
   );
   const absent = [...known].filter(([id]) => !current.has(id));
   const [resolved, lingering] = [true, false].map((wanted) =>
-    absent.filter(([id]) => isOver(id) === wanted).map(([, alert]) => alert),
+    absent.filter(([id, alert]) => isOver(id, alert) === wanted).map(([, alert]) => alert),
   );
   const fresh = [...current].filter(([id]) => !known.has(id)).map(([, alert]) => alert);
   const started = admitAlerts(fresh, [...continuing, ...lingering!]);

@@ -31,8 +31,9 @@ class Receiver {
         if (this.problems instanceof Error) throw this.problems;
         return this.problems === 'hangs' ? new Promise<never>(() => {}) : this.problems;
       },
-      call: async (_to, { body }) => {
+      call: async (_to, { body, onlyConnects }) => {
         if (this.outage) throw this.outage;
+        if (onlyConnects) return { status: 204, body: '' };
         if (this.refusal) return { status: 400, body: 'not shown', explanation: this.refusal };
         this.text = JSON.parse(body).text;
         for (const { status, labels } of JSON.parse(body).alerts) this.received.push(`${status} ${labels.namespace}`);
@@ -59,6 +60,27 @@ test('an alert is posted after an outage and a restart, although its problem has
   t.is(await receiver.post(), 'False PostFailed');
   receiver.outage = undefined;
   for (let i = 0; i < 4; i++) t.is(await receiver.post(), 'True UpToDate');
+  t.deepEqual(receiver.received, ['firing shop', 'resolved shop']);
+});
+
+test('a webhook that cannot be reached is not Ready, although nothing fires', async (t) => {
+  const receiver = new Receiver();
+  receiver.outage = new Error('the Secret typo does not exist');
+  t.is(await receiver.post(), 'False PostFailed');
+  receiver.outage = undefined;
+  t.is(await receiver.post(), 'True UpToDate');
+  t.is(receiver.text, '');
+});
+
+test("a member's crash loop keeps one alert firing, although it is available between its restarts", async (t) => {
+  const receiver = new Receiver();
+  const down = problemsIn('shop').map((problem) => ({ ...problem, reason: 'WorkloadDown' })) as Problem[];
+  for (const problems of [down, [], [], [], down, [], []]) {
+    receiver.problems = problems;
+    await receiver.post();
+  }
+  t.deepEqual(receiver.received, ['firing shop']);
+  for (let minute = 0; minute < 5; minute++) await receiver.post();
   t.deepEqual(receiver.received, ['firing shop', 'resolved shop']);
 });
 

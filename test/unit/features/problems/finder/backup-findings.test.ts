@@ -68,8 +68,8 @@ test('promise 4: failing and overdue backups are posted to an AlertReceiver', as
     let received = '';
     await createAlertPoster({
       ...clusterAfter(hours, objects),
-      async call(_to, { body }) {
-        received += body;
+      async call(_to, { body, onlyConnects }) {
+        if (!onlyConnects) received += body;
         return { status: 200, body: '' };
       },
     }).post({ metadata: { name: 'on-call', uid: '1' }, spec: { type: 'Webhook' } } as AlertReceiver);
