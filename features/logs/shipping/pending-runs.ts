@@ -10,13 +10,16 @@ import {
 import { isSelected } from '../../../schemas/log-sinks/log-sink.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { ArchivedRun, LogReader } from '../archive/log-archive.js';
-import { type RunLines, sourceOf, takeLines, boundSource } from './run-lines.js';
+import { type RunLines, sourceOf, takeLines, boundSource, toVanishedLine } from './run-lines.js';
 import type { SinkCursors } from './sink-cursors.js';
 
 /** A smaller share of a batch would decompress the same part of the archive too often. */
 const SHARE_BYTES_MIN = 64 * 1024;
 /** How often all runs are listed, to delete the cursors of those that are gone. */
 const LIST_INTERVAL_MS = 600_000;
+
+/** Bounds the memory during an outage, and their share of a batch. */
+const VANISHED_REPORTS_MAX = 32;
 
 interface PendingRun {
   run: ArchivedRun;
@@ -47,6 +50,8 @@ export class PendingRuns {
   #listedMs = Number.NEGATIVE_INFINITY;
   /** Runs that disappeared with undelivered lines, since the last acknowledged batch. */
   #vanished = 0;
+  /** The lines that report the first of them. */
+  readonly #vanishedReports: LogStream[] = [];
   /** Every line that was archived before this time has been delivered. */
   #deliveredUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -71,8 +76,8 @@ export class PendingRuns {
     const taken = new Map<string, RunLines>();
     const streams: LogStream[] = [];
     let [bytes, lineCount] = [0, 0];
-    for (const [id, pending] of [...this.#pending].slice(0, batchLimits.streamsMax)) {
-      const linesMax = batchLimits.linesMax - lineCount - 1; // A gap adds a line.
+    for (const [id, pending] of [...this.#pending].slice(0, batchLimits.streamsMax - VANISHED_REPORTS_MAX)) {
+      const linesMax = batchLimits.linesMax - VANISHED_REPORTS_MAX - lineCount - 1; // A gap adds a line.
       if (bytes >= bytesMax || linesMax < 1) break;
       const part = await this.#readRun(pending, Math.min(shareBytes, bytesMax - bytes), linesMax);
       if (!part) continue;
@@ -84,9 +89,11 @@ export class PendingRuns {
       lineCount += part.lines.length;
     }
     const backlog = this.#backlogOf(taken);
-    const vanished = this.#vanished;
+    const [vanished, reports] = [this.#vanished, this.#vanishedReports.length];
+    streams.push(...this.#vanishedReports);
     const acknowledge = () => {
       this.#vanished -= vanished;
+      this.#vanishedReports.splice(0, reports);
       for (const [id, part] of taken) this.#advance(id, part);
       if (this.#pending.size === 0) this.#deliveredUntilMs = startedMs;
     };
@@ -129,11 +136,18 @@ export class PendingRuns {
     if (read === 'unreadable') return undefined;
     if (!read) {
       this.#pending.delete(id);
-      this.#vanished++;
+      this.#noteVanished(pending);
       return undefined;
     }
     if (read.records[0]) pending.sinceMs = parseTime(read.records[0].time) || pending.sinceMs;
     return takeLines(pending.run, read, { bytesMax, linesMax, nowMs: this.deps.clock.now() });
+  }
+
+  #noteVanished({ run, source, sinceMs }: PendingRun): void {
+    this.#vanished++;
+    if (this.#vanishedReports.length === VANISHED_REPORTS_MAX) return;
+    const line = toVanishedLine(run, sinceMs, this.deps.clock.now());
+    this.#vanishedReports.push({ source: boundSource({ ...source, labels: undefined }), lines: [line] });
   }
 
   #backlogOf(taken: ReadonlyMap<string, RunLines>): Backlog {

@@ -109,6 +109,21 @@ function toLine(group: readonly LogRecord[], nowMs: number): ShippedLine {
 function toGapLine(gaps: readonly LogGap[], nextTime: string | undefined, nowMs: number): ShippedLine {
   const [first, last] = [gaps[0]!, gaps.at(-1)!];
   const reasons = [...new Set(gaps.map(({ reason }) => reason))].join(', ');
-  const text = `[troupe] lines between ${first.since} and ${last.until} were dropped before they were sent (${reasons})`;
+  const text = describeGap(first.since, last.until, reasons);
   return [`gap-${last.offset}`, nextTime ?? (isLineTime(last.until) ? last.until : logTimeOf(nowMs)), 1, text];
 }
+
+/** For a run that the archive has deleted as a whole. `sinceMs` is the time of its oldest undelivered line. */
+export function toVanishedLine(run: ArchivedRun, sinceMs: number, nowMs: number): ShippedLine {
+  const until = run.lastTime && isLineTime(run.lastTime) ? run.lastTime : logTimeOf(nowMs);
+  const since = logTimeOf(sinceMs);
+  return [
+    `gap-${run.endOffset}`,
+    until,
+    1,
+    describeGap(since < until ? since : until, until, 'the whole log was deleted'),
+  ];
+}
+
+const describeGap = (since: string, until: string, reason: string): string =>
+  `[troupe] lines between ${since} and ${until} were dropped before they were sent (${reason})`;

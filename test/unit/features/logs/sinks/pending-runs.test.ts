@@ -20,3 +20,20 @@ test('deleted runs are a gap only for a sink that has not received their lines',
   t.like(await caughtUp!.read(1_024), { streams: { length: 0 }, backlog: { gaps: 0 } });
   t.like(await behind!.read(1_024), { streams: { length: 1 }, backlog: { gaps: 1 } });
 });
+
+test('a run that is deleted before it was sent leaves a line, until the sink has acknowledged that', async (t) => {
+  const [logs, clock] = [new MemoryLogs(), new ManualClock()];
+  const cursors = new SinkCursors(undefined, { clock, logger: silentLogger });
+  const sink = { uid: 'a', name: 'a', sources: ['Containers' as const], maxBytesPerSecond: 1_024 };
+  const runs = new PendingRuns(sink, { logs, cursors, clock });
+  logs.add({ id: 'audit', pod: 'audit' });
+  logs.append('audit', ['paid'], clock.now());
+  await runs.read(1_024);
+  logs.read = async () => undefined;
+  await runs.read(1_024);
+  const { streams, acknowledge } = await runs.read(1_024);
+  t.like(streams, [{ source: { pod: 'audit' }, lines: { length: 1 } }]);
+  t.regex(streams[0]!.lines[0]![3], /^\[troupe\] lines between .* were dropped/);
+  acknowledge();
+  t.deepEqual((await runs.read(1_024)).streams, []);
+});
