@@ -32,6 +32,8 @@ export interface ApprovedVersion {
 export interface RolloutFailure {
   readonly name: string;
   readonly revision: string;
+  /** The version's revision for a member without labels. It identifies the version once the member is gone. */
+  readonly baseRevision?: string;
   readonly message: string;
 }
 

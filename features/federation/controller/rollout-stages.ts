@@ -35,6 +35,9 @@ export function stagesOf<T extends Pick<Candidate, 'member'>>(
   return [...stages].sort(([a], [b]) => rank(a) - rank(b) || natural.compare(a ?? '', b ?? ''));
 }
 
+/** The new version may be why it fell silent. */
+const isLost = ({ member, isUpdated }: Candidate): boolean => isUpdated && !member.isActive && !member.isFenced;
+
 /** `size` is the number of all the workload's members. Unreachable ones are skipped, unless they have failed. */
 export function nextRolloutStep(candidates: readonly Candidate[], size: number, policy: RolloutPolicy): RolloutStep {
   const admitted = new Set<string>();
@@ -51,11 +54,17 @@ export function nextRolloutStep(candidates: readonly Candidate[], size: number, 
       problems: problemWithCause('RolloutHalted', failures, 'the rollout failed in'),
     };
   const active = candidates.filter(({ member }) => member.isActive);
-  const open = stagesOf(active, policy).find(([, members]) => members.some(({ isComplete }) => !isComplete));
+  const isUnproven = !candidates.some(({ isComplete }) => isComplete);
+  const open = stagesOf(candidates, policy).find(
+    ([, members], index, stages) =>
+      members.some(({ member, isComplete }) => member.isActive && !isComplete) ||
+      (index < stages.length - 1 && isUnproven && members.some(isLost)),
+  );
   if (!open) return { admitted, isApproved: active.length > 0 || candidates.length === 0, problems: [] };
   const [stage, members] = open;
   const updating = active.filter(({ isUpdated, isComplete }) => isUpdated && !isComplete).length;
   const room = Math.max(1, scaled(policy.maxUnavailable ?? '100%', size, false)) - updating;
-  for (const { member, isUpdated } of members) if (!isUpdated && admitted.size < room) admitted.add(member.name);
+  for (const { member, isUpdated } of members)
+    if (member.isActive && !isUpdated && admitted.size < room) admitted.add(member.name);
   return { admitted, isApproved: false, stage: policy.stagesBy && (stage ?? ''), problems: [] };
 }

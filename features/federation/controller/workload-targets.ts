@@ -9,7 +9,7 @@ import { type Rendered, type Renderer, RETAINING, retaining } from './objects/re
 import { isMemberScaled } from './objects/sources.js';
 import { wasAutoscaled, type WorkItem } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
-import { quote } from './problems.js';
+import { problemWithCause, quote } from './problems.js';
 import { type Candidate, nextRolloutStep, type RolloutStep } from './rollout-stages.js';
 import { progressOf } from './status/member-progress.js';
 
@@ -26,6 +26,8 @@ export function rolloutStepOf(
   { approved, policy, recorded }: { approved: Renderer; policy: RolloutPolicy; recorded: readonly RolloutFailure[] },
 ): RolloutStep & { readonly failures: readonly RolloutFailure[] } {
   const failures: RolloutFailure[] = [];
+  const base = renderer.variantFor({});
+  const baseRevision = 'revision' in base ? base.revision : undefined;
   const candidates = members.flatMap((member): Candidate[] => {
     const { name } = member;
     const [revision, work] = [renderFor(renderer, member)?.revision, works.get(name)];
@@ -34,10 +36,24 @@ export function rolloutStepOf(
     const { isObserved, isComplete, timeout } = progressOf(source.type, work, revision);
     const earlier = isObserved ? undefined : recorded.find((one) => one.name === name && one.revision === revision);
     const failure = (isUpdated ? (work.rejection ?? timeout) : undefined) ?? earlier?.message;
-    if (failure !== undefined) failures.push({ name, revision: revision!, message: quote(failure) });
+    const lasting = baseRevision !== undefined && !member.isFenced && { baseRevision };
+    if (failure !== undefined) failures.push({ name, revision: revision!, ...lasting, message: quote(failure) });
     return [{ member, isUpdated, isComplete, failure }];
   });
-  return { ...nextRolloutStep(candidates, members.length, policy), failures: failures.slice(0, FAILURES_MAX) };
+  const isOfDeparted = (one: RolloutFailure): boolean =>
+    one.baseRevision !== undefined &&
+    one.baseRevision === baseRevision &&
+    !members.some(({ name }) => name === one.name);
+  const departed = candidates.length > 0 ? recorded.filter(isOfDeparted) : [];
+  const step = departed.length > 0 ? haltedBy(departed) : nextRolloutStep(candidates, members.length, policy);
+  return { ...step, failures: [...departed, ...failures].slice(0, FAILURES_MAX) };
+}
+
+/** A version stays a failure after its member was removed or deselected. */
+function haltedBy(failures: readonly RolloutFailure[]): RolloutStep {
+  const causes = failures.map(({ name, message }) => [name, message] as const);
+  const problems = problemWithCause('RolloutHalted', causes, 'the rollout failed in');
+  return { admitted: new Set(), isApproved: false, problems };
 }
 
 /** Without `staged`, all members get the current version. */

@@ -154,6 +154,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'this.#withheld.size > 0',
     'false',
   ],
+  ['a failure leaves with its member', `${HUB}workload-targets.js`, 'departed.length > 0', 'false'],
   ['a workload ignores where its claim is', WHOLE, 'homes.every(', 'homes.slice(0, 0).every('],
   ['the first auction does not wait', DIVISION, 'memory.retries < QUORUM_RETRIES', 'false'],
   ['a restarted hub does not wait for bids', DIVISION, 'auctions.isStarting', 'false'],

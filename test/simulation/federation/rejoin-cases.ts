@@ -1,4 +1,5 @@
 /** Cases in which the hub loses a member's Works, while the member keeps their objects. */
+import { BAD_IMAGE, imageOf } from './member-workloads.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
 import { type FederationStory, PROFILES } from './federation-story.js';
 import type { SimMember } from './sim-member.js';
@@ -69,5 +70,19 @@ export const rejoinCases: Readonly<Record<string, Case>> = {
     await s.until(rule, () => s.condition('Placement', 'default', 'Ready')?.message?.includes('another Job'));
     b.api.remove(b.find('Job', 'migrate')!);
     await s.until(rule, () => b.find('Job', 'migrate')?.['status']?.succeeded);
+  },
+
+  async 'a rollout stays halted when the member in which it failed is deselected'(s, rule) {
+    const [, b] = await s.join(10, { ring: '1' }, { ring: '2' });
+    await s.place({ rollout: { stagesBy: 'ring' } });
+    await s.run('Deployment', 'web');
+    await s.rolledOut('web');
+    await s.setImage('web', BAD_IMAGE);
+    await s.until(rule, () => s.condition('Placement', 'default', 'Ready')?.reason === 'RolloutHalted');
+    s.audit.mayLoseObjects.add('a');
+    await s.patch('Placement', 'default', { spec: { clusters: { matchLabels: { ring: '2' } } } });
+    await s.holdsFor(60_000, rule, () => imageOf(b.find('Deployment', 'web')!) === 'v1');
+    await s.setImage('web', 'v2');
+    await s.untilRunning(rule, 'web', [0, 1], 'v2');
   },
 };

@@ -33,6 +33,8 @@ const cases: readonly (readonly [title: string, members: string, policy: Rollout
   ['a small percentage admits one member', 'a:1:old b:1:old', { maxUnavailable: '10%' }, 'a'],
   ['an offline member is skipped', 'a:1:old-offline b:1:done c:2:old', {}, 'c'],
   ['a member that went offline while updating is skipped', 'a:1:updating-offline b:1:old', { maxUnavailable: 1 }, 'b'],
+  ['a version that has run only in a member that then went offline waits', 'a:1:updating-offline b:2:old', {}, ''],
+  ['a stage passes with one member that stays', 'a:1:updating-offline b:1:done c:2:old', {}, 'c'],
   ['a failure halts its own stage', 'a:1:failed b:1:old', {}, 'RolloutHalted'],
   ['a failed member that goes offline still halts', 'a:1:failed-offline b:2:old', {}, 'RolloutHalted'],
   ['a version is approved without the offline members', 'a:1:done b:2:old-offline', {}, 'approved'],
