@@ -3,8 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { endpointOf, formatEndpoint } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { unlessOffLimits } from '../../../features/federation/member-agent/member-api.js';
 import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import type { FieldError } from '../../../schemas/errors.js';
+import type { Allocation } from '../../../schemas/federation/allocation.js';
 import { FEDERATION_NAMESPACE, NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
 import {
   hubPaths,
@@ -17,6 +19,7 @@ import {
 import { encodeJoinToken, hashCaKey } from '../../../schemas/fleet/join-token.js';
 import { hashSecret } from '../../../schemas/fleet/token-rules.js';
 import { validateLabels } from '../../../schemas/meta/label-selector.js';
+import { keyOfObject } from '../../../schemas/meta/object.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { listProfiles, requireTroupe } from './members.js';
 import { withCluster } from './open-cluster.js';
@@ -57,6 +60,19 @@ async function removeExpiredTokens(api: HttpMemberApi): Promise<void> {
     if ((recordIn<MemberTokenRecord>(secret)?.untilMs ?? 0) < Date.now()) await api.delete(secret);
 }
 
+/** The hub knows a member only by its name, so another cluster would take the place of one that has left. */
+async function warnOfSingletons(api: HttpMemberApi, name: string): Promise<void> {
+  const allocations = await api.list({ apiVersion: 'troupe.dev/v1', kind: 'Allocation' }).catch(unlessOffLimits);
+  const held = ((allocations ?? []) as readonly Allocation[]).filter(
+    ({ spec }) => spec.mode === 'Whole' && spec.type !== 'jobs.batch' && spec.clusters.some((one) => one.name === name),
+  );
+  if (held.length === 0) return;
+  const more = held.length > 1 ? ` and ${held.length - 1} more` : '';
+  stderr.line(
+    `Warning: the former member ${name} may still run ${keyOfObject(held[0]!)}${more}. If another cluster joins under this name, it starts a second copy with empty volumes. Stop the first one, or choose another name.`,
+  );
+}
+
 export function createToken(options: TokenOptions): Promise<{ token: string; places: readonly string[] }> {
   const { name, replace = false, hours } = options;
   const labels = parseLabels(options.label ?? []);
@@ -71,6 +87,7 @@ export function createToken(options: TokenOptions): Promise<{ token: string; pla
           ? `the member ${name} already exists: choose another name, or add --replace`
           : `the member ${name} does not exist: omit --replace`,
       );
+    if (name !== undefined && !replace) await warnOfSingletons(api, name);
     const authority = hashCaKey(await text(await api.requests.open('GET', hubPaths.ca)));
     await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } });
     await removeExpiredTokens(api);
