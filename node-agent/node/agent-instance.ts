@@ -182,6 +182,7 @@ export class AgentInstance {
     this.#heartbeat?.cancel();
     this.registration.stop();
     this.#runtime.stop();
+    this.#saver.stopRetrying();
     this.pods.stop();
     await Promise.all([this.backups?.stop(), this.faults?.active()?.stop()]);
   }

@@ -10,6 +10,8 @@ import type { DesiredState } from './desired-state.js';
 const SAVE_DELAY_MS = 200;
 /** The delay for statuses, which change often and matter only after a restart. */
 const STATUS_SAVE_DELAY_MS = 5_000;
+/** After a failure, as on a full disk. Otherwise a reboot without the control plane would start outdated pods. */
+const RETRY_MS = 10_000;
 
 export interface StateSaverDependencies {
   readonly nodeName: string;
@@ -21,6 +23,8 @@ export interface StateSaverDependencies {
 export class StateSaver {
   #timer: Timer | undefined;
   #dueMs = 0;
+  #mayRetry = true;
+  #isFailing = false;
   #saving: Promise<void> = Promise.resolve();
 
   constructor(
@@ -42,6 +46,11 @@ export class StateSaver {
     return this.#saving;
   }
 
+  /** A killed agent's writes fail for good. */
+  stopRetrying(): void {
+    this.#mayRetry = false;
+  }
+
   /** Saves one last time. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
@@ -58,11 +67,18 @@ export class StateSaver {
   }
 
   #save(): void {
-    const { dataStore, logger, nodeName } = this.deps;
     this.#timer?.cancel();
     this.#timer = undefined;
-    this.#saving = dataStore.save(this.desired.snapshot()).catch((error: Error) => {
-      logger.warn({ node: nodeName, error: error.message }, 'failed to save the desired pods to disk');
-    });
+    this.#saving = this.deps.dataStore.save(this.desired.snapshot()).then(
+      () => void (this.#isFailing = false),
+      (error: Error) => this.#retryAfter(error),
+    );
+  }
+
+  #retryAfter({ message }: Error): void {
+    const { logger, nodeName } = this.deps;
+    if (!this.#isFailing) logger.warn({ node: nodeName, error: message }, 'failed to save the desired pods to disk');
+    this.#isFailing = true;
+    if (this.#mayRetry) this.#saveWithin(RETRY_MS);
   }
 }

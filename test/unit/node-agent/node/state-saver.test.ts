@@ -26,3 +26,15 @@ test('flush starts the pending write immediately, waits for it and resolves even
   writes[0]!.reject(new Error('no room'));
   t.true(await saved);
 });
+
+test('a failed write is repeated until it succeeds', async (t) => {
+  const clock = new ManualClock();
+  let attempts = 0;
+  const save = () => (++attempts < 3 ? Promise.reject(new Error('no room')) : Promise.resolve());
+  new StateSaver(
+    { nodeName: 'n', dataStore: { save }, clock, logger: silentLogger },
+    new DesiredState(),
+  ).scheduleSave();
+  for (let step = 0; step < 10; step++) await clock.advance(10_000);
+  t.is(attempts, 3);
+});
