@@ -1,7 +1,8 @@
 /**
  * Tracks how much the store's file can still grow, checking about once per second. LMDB's native code may crash on a
  * write to a full disk, so any write that might fill it is rejected. Space past the end of the file is preallocated
- * while it is available, so that deletes still work after other processes have filled the disk.
+ * while it is available, so that deletes still work after other processes have filled the disk. They can do that to any
+ * disk in an instant, by preallocating.
  */
 import { existsSync, statfsSync, statSync } from 'node:fs';
 import type { Clock } from '../process/clock.js';
@@ -15,11 +16,6 @@ const CHECK_EVERY_MS = 1_000;
 const RESERVE_EVERY_MS = 5_000;
 const RESERVED_BYTES = 64 * MiB;
 const ONLY_FOR_DELETES_BYTES = 12 * MiB;
-/**
- * Nothing is preallocated above this much free space. It cannot fill up between two checks, and spawning `fallocate`
- * blocks a large process for 10 ms or more.
- */
-const AMPLE_BYTES = 16_384 * MiB;
 /** Writes are not counted above this much free space. */
 const PLENTY_BYTES = 256 * MiB;
 /**
@@ -27,6 +23,8 @@ const PLENTY_BYTES = 256 * MiB;
  * log is trimmed.
  */
 const MARGIN_BYTES = 16 * MiB;
+/** Twice what one step of trimming moves. */
+const TRIM_BYTES_MIN = 8 * MiB;
 /** An allowance for the tree pages that writing one entry may copy. */
 const ENTRY_BYTES = 16 * 4_096;
 /** The unit of the block count that stat reports. */
@@ -78,7 +76,8 @@ export class DiskSpace {
    * accepts, so call it exactly once per entry.
    */
   createSpaceCheck(limits: StoreLimits): SpaceCheck {
-    this.refresh();
+    if (this.#isUnprotectedAndLow()) this.#measure();
+    else this.refresh();
     const { freeDiskForCreatesMin, freeDiskForUpdatesMin, freeDiskForStartMin } = limits;
     if (this.#freeDisk >= Math.max(PLENTY_BYTES, freeDiskForCreatesMin)) return () => false;
     const available = this.#freeDisk + this.#unused;
@@ -94,6 +93,19 @@ export class DiskSpace {
       this.#safeBytes -= bytes;
       return false;
     };
+  }
+
+  /** Trimming writes snapshots before it frees anything. */
+  canTrim(): boolean {
+    if (this.#isUnprotectedAndLow()) this.#measure();
+    return Math.max(this.#reserved, this.#freeDisk) + this.#unused >= TRIM_BYTES_MIN;
+  }
+
+  /** Without a reserve, as just after a start, nothing covers the writes between two measurements. */
+  #isUnprotectedAndLow(): boolean {
+    if (this.#reserved >= MARGIN_BYTES || this.#isMoved()) return false;
+    const { bavail, bsize } = statfsSync(this.file);
+    return bavail * bsize < PLENTY_BYTES;
   }
 
   /** A store whose directory was renamed stays open, and the last measurement is all that is known. */
@@ -124,7 +136,6 @@ export class DiskSpace {
     if (nowMs - this.#reservedMs < RESERVE_EVERY_MS) return;
     this.#reservedMs = nowMs;
     this.#measure();
-    if (this.#freeDisk > AMPLE_BYTES) return;
     const wanted = Math.floor(Math.min(RESERVED_BYTES, this.#freeDisk / 4));
     if (this.#reserved >= wanted / 2) return;
     const range = ['--keep-size', '--offset', String(this.#end), '--length', String(wanted)];

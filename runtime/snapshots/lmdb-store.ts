@@ -212,7 +212,7 @@ export class LmdbStore implements SnapshotStore {
     const isSpaceLow = this.#space.isLow(this.#limits);
     for (const name of types) {
       const type = this.#typeOf(name);
-      if (!type.mustTrim(nowMs, isSpaceLow)) continue;
+      if (!type.mustTrim(nowMs, isSpaceLow) || !this.#space.canTrim()) continue;
       this.#write(
         () => type.trimStep(nowMs, isSpaceLow),
         () => this.#trim([name]),

@@ -2,7 +2,7 @@
  * A data directory on a disk that another process fills. The disk is a small tmpfs that the test mounts and removes.
  */
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, statfsSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -92,3 +92,25 @@ check('on a full disk all acknowledged writes survive, and deletions succeed and
   }
   t.is((await restarted.api('POST', PATH, aConfigMap('after', 10))).status, 201);
 });
+
+for (const [when, megabytes, isReserved] of [
+  ['just after the start', 500, false],
+  ['although it had ample space', 20_000, true],
+] as const)
+  check(`the server survives a disk that fills in an instant, ${when}`, async (t) => {
+    t.timeout(deadlineFor(180_000));
+    const disk = aDisk(t, megabytes);
+    const data = path.join(disk, 'data');
+    const troupe = new TroupeProcess({ data });
+    t.teardown(() => removeTroupe(troupe));
+    await troupe.ready();
+    const api = rawApi(troupe.kubeconfig);
+    if (isReserved) await untilReserved(api, path.join(data, 'store', 'data.mdb'));
+    t.is((await api('POST', PATH, aConfigMap('first', 10))).status, 201);
+    const { blocks, bfree, bsize } = statfsSync(disk);
+    execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + MiB}`, disk]);
+    fill(path.join(disk, 'filler'));
+    let count = 0;
+    await untilStatus(503, () => api('POST', PATH, aConfigMap(`late-${count++}`, objectBytes)));
+    t.is((await api('GET', `${PATH}/first`)).status, 200);
+  });
