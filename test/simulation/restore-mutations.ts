@@ -85,6 +85,13 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     '&& false',
   ],
   [
+    'an overruled member deletes the claims of newer replicas',
+    'features/federation/member-agent/work-applier.js',
+    'integration/federation/hub-restore',
+    'this.deps.mustKeepClaims(name)',
+    'false',
+  ],
+  [
     'a Job that is applied again conflicts with itself',
     'features/federation/member-agent/work-applier.js',
     'integration/federation/hub-restore',

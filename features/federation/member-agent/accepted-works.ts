@@ -4,6 +4,9 @@
  * its Works equal the member's again or an operator overrules the member.
  */
 import { SubscribedFeed } from '../../../node-agent/feeds/subscribed-feed.js';
+import { deletesClaims } from '../../../schemas/federation/claim-retention.js';
+import { type Manifest, REPLICAS_PATH } from '../../../schemas/federation/work.js';
+import { valueAtPath } from '../../../schemas/kinds/custom-scale.js';
 import {
   digestOfWork,
   type HubMark,
@@ -32,6 +35,12 @@ export interface AcceptedWorksListener {
 
 const isSameHistory = (a: HubMark | undefined, b: HubMark | undefined): boolean =>
   a !== undefined && a.hub === b?.hub && a.storeGeneration === b.storeGeneration;
+
+function deletesSurplusClaims({ spec }: WorkItem, before: WorkItem | undefined): boolean {
+  const [[next], [earlier] = []] = [spec.workload.manifests, before?.spec.workload.manifests];
+  const replicasOf = (set: Manifest): number => Number(valueAtPath(set, REPLICAS_PATH) ?? 1);
+  return Boolean(next && earlier && deletesClaims(next, 'whenScaled') && replicasOf(next) < replicasOf(earlier));
+}
 
 export class AcceptedWorks {
   readonly #feed = new SubscribedFeed(workFeed);
@@ -86,6 +95,10 @@ export class AcceptedWorks {
 
   isWithheld(name: string, uid: string): boolean {
     return this.#withheld.get(name) === uid;
+  }
+
+  mustKeepClaims(name: string): boolean {
+    return this.#withheld.has(name) && this.#withheld.get(name) === this.#works.get(name)?.digest;
   }
 
   receive(updates: readonly WorkUpdate[]): void {
@@ -158,13 +171,17 @@ export class AcceptedWorks {
     return changes;
   }
 
-  /** A singleton that left the member after the hub's backup may run in another one now. */
+  /**
+   * A singleton that left the member after the hub's backup may run in another one now, and is noted by its Work's UID.
+   * A StatefulSet that has grown since must keep its claims, and is noted by the digest of the outdated version.
+   */
   #findWithheld(changes: ReadonlyMap<string, AcceptedWork | undefined>, isOverruled: boolean): Map<string, string> {
     const withheld = new Map([...this.#withheld].filter(([name]) => this.#feed.items.has(name)));
     const itemOf = (work: AcceptedWork | undefined) => (work?.text ? (JSON.parse(work.text) as WorkItem) : undefined);
     for (const [name, work] of isOverruled ? changes : []) {
       const [item, own] = [itemOf(work), this.#works.get(name)];
       if (item?.spec.singleton && (!own || itemOf(own)?.spec.tombstone)) withheld.set(name, item.uid);
+      if (item && deletesSurplusClaims(item, itemOf(own))) withheld.set(name, work!.digest);
     }
     return withheld;
   }

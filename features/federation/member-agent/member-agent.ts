@@ -178,6 +178,7 @@ export class MemberAgent implements MemberDownProtocol {
       reporter: this.#reporter,
       accepted: (name) => works.get(name),
       isWithheld: (name, uid) => works.isWithheld(name, uid),
+      mustKeepClaims: (name) => works.mustKeepClaims(name),
       onForgotten: (manifests) => this.#unmanaged.suspect(manifests),
       onStarted: () => this.#reporter.resendAll(),
       signal,

@@ -6,6 +6,7 @@ import type { Turn } from '../../../runtime/process/turn.js';
 import { WorkQueue } from '../../../runtime/reconcile/work-queue.js';
 import { backOffMs } from '../../../schemas/back-off.js';
 import { StatusError } from '../../../schemas/errors.js';
+import { withRetainedClaims } from '../../../schemas/federation/claim-retention.js';
 import { AGENT_NAMESPACE } from '../../../schemas/federation/membership.js';
 import {
   HUB_JOB_ANNOTATION,
@@ -43,6 +44,7 @@ export interface WorkApplierDependencies {
   readonly reporter: Pick<StatusReporter, 'set' | 'forget'>;
   readonly accepted: (name: string) => AcceptedWork | undefined;
   readonly isWithheld: (name: string, uid: string) => boolean;
+  readonly mustKeepClaims: (name: string) => boolean;
   readonly hubId?: string | undefined;
   /** Every saved Work has been reconciled once. */
   readonly onStarted: () => void;
@@ -220,7 +222,8 @@ export class WorkApplier {
     const isOtherJob = jobUid && (found?.metadata.annotations?.[HUB_JOB_ANNOTATION] ?? jobUid) !== jobUid;
     if (isOtherJob && !hasFinished && !spec.adopt && !state.continuesJob) return this.#meetOtherJob(name, found!);
     const marked = jobUid ? withJobUid(manifest, jobUid) : this.#origins.mark(manifest, item);
-    return managed.apply(marked, found, spec, state.saved!.digest);
+    const spared = this.deps.mustKeepClaims(name) ? withRetainedClaims(marked) : marked;
+    return managed.apply(spared, found, spec, state.saved!.digest);
   }
 
   /** The member ran this Job for the hub before it joined again. Only Helm's hooks are known to be safe to repeat. */

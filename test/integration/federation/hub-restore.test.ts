@@ -108,3 +108,34 @@ test('a Job that is applied again at a restored hub keeps its result, and does n
   await eu.reported('migrate', 'Applied');
   t.deepEqual([result(), inMember().metadata.uid], [status, uid]);
 });
+
+test('an overruled member keeps the claims of the replicas that were added after the backup', async (t) => {
+  const hub = await HubStage.start(t);
+  const eu = await hub.join('eu');
+  const scale = async (replicas: number) => {
+    const persistentVolumeClaimRetentionPolicy = { whenScaled: 'Delete' };
+    const spec = { replicas, volumeClaimTemplates: [{}], persistentVolumeClaimRetentionPolicy };
+    await eu.put('db', {
+      apiVersion: 'apps/v1',
+      kind: 'StatefulSet',
+      metadata: { name: 'db', namespace: 'shop' },
+      spec,
+    });
+    await eu.reported('db', 'Applied');
+  };
+  const state = (spec = eu.api.find('StatefulSet', 'shop', 'db')!['spec']) =>
+    `${spec.replicas} ${spec.persistentVolumeClaimRetentionPolicy.whenScaled}`;
+  await scale(1);
+  const backup = hub.stage.store.backup();
+  await scale(2);
+  await hub.restart(backup);
+  await hub.until(() => isHeld(eu.profile));
+  const patch = { metadata: { annotations: { [ACCEPT_RESTORE_ANNOTATION]: eu.profile.status!.heldAt } } };
+  await hub.client.patch(CLUSTER_PROFILE_TYPE, profileKeyOf('eu'), { patchType: 'merge', patch, target: '' });
+  await hub.until(() => state().startsWith('1'));
+  eu.restartAgent();
+  await hub.wait(20_000);
+  t.is(state(), '1 Retain');
+  await scale(3);
+  t.is(state(), '3 Delete');
+});

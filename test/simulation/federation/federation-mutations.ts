@@ -155,6 +155,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'false',
   ],
   ['a failure leaves with its member', `${HUB}workload-targets.js`, 'departed.length > 0', 'false'],
+  ['a finished Job stays in a member that has rejoined', WHOLE, 'isLeftover ||', ''],
   ['a workload ignores where its claim is', WHOLE, 'homes.every(', 'homes.slice(0, 0).every('],
   ['the first auction does not wait', DIVISION, 'memory.retries < QUORUM_RETRIES', 'false'],
   ['a restarted hub does not wait for bids', DIVISION, 'auctions.isStarting', 'false'],

@@ -3,15 +3,15 @@ import { BAD_IMAGE, imageOf } from './member-workloads.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
 import { type FederationStory, PROFILES } from './federation-story.js';
 import type { SimMember } from './sim-member.js';
-import { type Case, DIVIDE } from './trap-cases.js';
+import { type Case, DIVIDE, only } from './trap-cases.js';
 import { unmanagedIn } from '../../../schemas/federation/unmanaged-object.js';
 import { WORK_TYPE } from '../../../schemas/federation/work.js';
 
-async function rejoin(s: FederationStory, b: SimMember): Promise<void> {
+async function rejoin(s: FederationStory, b: SimMember, labels = {}): Promise<void> {
   for (const secret of b.api.all('Secret')) b.api.remove(secret);
   b.restartAgent();
   b.isCut = false;
-  const profile = { metadata: { name: 'b' }, spec: { clusterManager: { name: 'troupe' } } };
+  const profile = { metadata: { name: 'b', labels }, spec: { clusterManager: { name: 'troupe' } } };
   await s.request('POST', PROFILES, { apiVersion: MULTICLUSTER_VERSION, kind: 'ClusterProfile', ...profile });
 }
 
@@ -84,5 +84,22 @@ export const rejoinCases: Readonly<Record<string, Case>> = {
     await s.holdsFor(60_000, rule, () => imageOf(b.find('Deployment', 'web')!) === 'v1');
     await s.setImage('web', 'v2');
     await s.untilRunning(rule, 'web', [0, 1], 'v2');
+  },
+
+  async 'a finished Job does not run again in a member that rejoins, and its deletion reaches that member'(s, rule) {
+    const [, b] = await s.join(10, {}, {});
+    await s.place({ clusters: only('b') });
+    await s.run('Job', 'migrate');
+    await s.until(rule, () => s.condition('Job', 'migrate', 'Complete')?.status === 'True');
+    const worksOfB = () => s.hub.all(WORK_TYPE).filter(({ metadata }) => metadata.namespace === workNamespaceOf('b'));
+    const { uid } = b.find('Job', 'migrate')!.metadata;
+    b.isCut = true;
+    await s.request('DELETE', `${PROFILES}/b`);
+    await s.until(rule, () => worksOfB().length === 0);
+    await rejoin(s, b, { name: 'b' });
+    await s.until(rule, () => worksOfB().some(({ metadata }) => metadata.name.startsWith('jobs-')));
+    await s.holdsFor(10_000, rule, () => b.find('Job', 'migrate')?.metadata.uid === uid);
+    await s.remove('Job', 'migrate');
+    await s.until(rule, () => !b.find('Job', 'migrate'));
   },
 };

@@ -2,6 +2,7 @@
  * Chooses the one member of a workload that must not run twice. Silence does not prove that pods have stopped, so the
  * workload moves only when an operator has fenced its member.
  */
+import { workNameOf } from '../../../../schemas/federation/allocation.js';
 import type { PlacementProblem } from '../../../../schemas/federation/placement.js';
 import type { Member } from '../members.js';
 import { desiredOf, type Source } from '../objects/sources.js';
@@ -40,10 +41,15 @@ const predecessorsOf = ({ allWorks, works, views }: WorkloadState, owner: string
     .map(({ member }) => member)
     .filter((name) => views.member(name)?.isFenced === false);
 
-/** A Work is created only when no earlier copy can run, and never for a finished Job. */
+/**
+ * A Work is created only when no earlier copy can run. A finished Job gets one only in a member that has rejoined and
+ * still has it, so that deleting it reaches that member.
+ */
 export function mayRun(state: WorkloadState, owner: string): boolean {
   if (state.works.has(owner)) return true;
-  return !hasFinished(state.source, undefined) && predecessorsOf(state, owner).length === 0;
+  const { source, views } = state;
+  const isLeftover = views.member(owner)?.lostWorks?.includes(workNameOf(source.type, source.key)) === true;
+  return (isLeftover || !hasFinished(source, undefined)) && predecessorsOf(state, owner).length === 0;
 }
 
 /** A Job makes progress with one pod at a time, and a CronJob has no pods yet. */
