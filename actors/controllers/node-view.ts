@@ -1,5 +1,6 @@
 /** The controllers' view of a node. */
 import type { ViewSpec } from '../../runtime/views/view.js';
+import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
 import type { Condition, Node, Taint } from '../../schemas/meta/object.js';
 import { milliOf } from '../../schemas/meta/quantity.js';
 import { parseTime } from '../../schemas/meta/time.js';
@@ -15,6 +16,7 @@ export interface NodeItem {
   /** Has no prototype, because selectors may use keys such as `constructor`. */
   readonly labels: Readonly<Record<string, string>>;
   readonly zone: string;
+  readonly address?: string | undefined;
   readonly taints: readonly Taint[];
   readonly unschedulable: boolean;
   /** Status by condition type. */
@@ -70,6 +72,7 @@ export const nodesView: ViewSpec<NodeItem> = {
       uid: metadata.uid,
       labels,
       zone: `${region}:${labels['topology.kubernetes.io/zone'] ?? ''}`,
+      address: internalAddressOf(object as Node),
       taints: spec?.taints ?? [],
       unschedulable: spec?.unschedulable === true,
       conditions,

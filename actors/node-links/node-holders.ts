@@ -3,12 +3,13 @@ import { isIP } from 'node:net';
 import { nodeHolderSubject } from '../../bus/subjects.js';
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
 import { StatusError } from '../../schemas/errors.js';
 import { DUPLICATE_MACHINE, type IdentityClaim, type NodeHolder } from '../../schemas/messages/node-identity.js';
 import type { Heartbeat } from '../../schemas/messages/node-link.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { DuplicateCondition } from './duplicate-condition.js';
-import { internalAddressOf, PREVIOUS_ADDRESS_ANNOTATION } from './node-merge.js';
+import { PREVIOUS_ADDRESS_ANNOTATION } from './node-merge.js';
 
 /** Only an agent whose machine has just lost power or its link takes this long. One that has exited takes no time. */
 const HOLDER_REPLY_MS = 2_000;

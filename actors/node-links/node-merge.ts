@@ -4,6 +4,7 @@ import {
   isProtectedFromAgents,
   REFUSED_LABELS_ANNOTATION,
 } from '../../schemas/kinds/core/node-labels.js';
+import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
 import { PEERS_CONDITION } from '../../schemas/sites/neighbor-condition.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
@@ -13,9 +14,6 @@ import { STATE_PREFIX } from '../../schemas/meta/state-annotations.js';
 
 /** The address that the Node had before its present one, by which a machine that was displaced by its copy is known. */
 export const PREVIOUS_ADDRESS_ANNOTATION = `${STATE_PREFIX}previous-address`;
-
-export const internalAddressOf = ({ status }: Node): string | undefined =>
-  status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
 
 type Resources = NonNullable<Node['status']>['capacity'];
 

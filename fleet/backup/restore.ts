@@ -183,6 +183,6 @@ function formatNextSteps(
     ? 'Worker nodes that are in the backup reconnect automatically.'
     : `Worker nodes still connect to ${old}. Run this on each of them within an hour:\n  ${commandLine('join', [token])}`;
   const later = `Workers that joined after the backup need your approval, and newer volumes have lost their claims: \`${commandLine('problems')}\` lists both.
-Repeat \`${commandLine('machines', ['remove', 'NAME'])}\` for each machine that was removed after the backup.`;
+Repeat \`${commandLine('machines', ['remove', 'NAME'])}\` for each machine that was removed after the backup, and \`${commandLine('enrolment', ['revoke', 'ID'])}\` for each token that was revoked.`;
   return `\nRestored the objects of cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents, later, ...describeLostAddresses(machines, own)].join('\n')}\n`;
 }

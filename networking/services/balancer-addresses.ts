@@ -2,6 +2,7 @@
  * The built-in load balancer without an address pool. As in k3s, a LoadBalancer Service is exposed on the address of
  * every node on which its ports are free. Another implementation is selected with `spec.loadBalancerClass`.
  */
+import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
 import type { Node, Service } from '../../schemas/meta/object.js';
 import { announcerOf } from '../../schemas/addresses/balancer-pool.js';
 import { externalAddressOf } from '../../schemas/addresses/external-address.js';
@@ -32,9 +33,6 @@ export interface BalancedService {
   /** The addresses currently in its status. */
   readonly addresses: readonly string[];
 }
-
-export const internalAddressOf = ({ status }: Node): string | undefined =>
-  status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
 
 /** Returns undefined for a node that is not ready, has no service network, or is excluded from load balancers. */
 export const balancerNode = (node: Node): BalancerNode | undefined => eligibleNode(node, takenPortsOf(node));

@@ -28,6 +28,8 @@ export type BackupMethod = (typeof backupMethods)[number];
 export interface VolumeSnapshot extends Snapshot {
   readonly method: BackupMethod;
   readonly node: string;
+  /** The node's address at that time, which tells a machine from its clone. Only the catalog has it. */
+  readonly nodeAddress?: string | undefined;
   /** The claim whose data it has. Absent in the snapshots of release 0.2.0. */
   readonly claimUid?: string | undefined;
   readonly pauseMs?: number | undefined;

@@ -3,7 +3,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
-import { internalAddressOf } from '../../../networking/services/balancer-addresses.js';
+import { internalAddressOf } from '../../../schemas/kinds/core/node-address.js';
 import { externalAddressOf } from '../../../schemas/addresses/external-address.js';
 import { announcerOf, otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';

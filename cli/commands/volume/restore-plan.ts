@@ -1,7 +1,8 @@
 /** Describes what `troupe volume restore` replaces, and which data of the same pods it leaves as it is. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { shortId } from '../../../schemas/backups/snapshot-order.js';
-import { type KubeObject, keyOf, keyOfObject } from '../../../schemas/meta/object.js';
+import { internalAddressOf } from '../../../schemas/kinds/core/node-address.js';
+import { type KubeObject, keyOf, keyOfObject, type Node } from '../../../schemas/meta/object.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { ignoreCodes, listItems } from '../backup/list-items.js';
 import { podsIn } from '../backup/namespace/restored-claims.js';
@@ -33,6 +34,22 @@ export async function findLeftClaims(
   return groupByPods([...byKey.keys()], podsIn(users.flat(), namespace, false, byKey))
     .flatMap((group) => (group.claims.some((key) => restored.includes(key)) ? group.claims : []))
     .filter((key) => !restored.includes(key));
+}
+
+/** A copy of a machine holds its Node while the original is cut off, and is then backed up in its place. */
+export async function describeOtherMachines(
+  client: ClusterClient,
+  sources: readonly RestoreSource[],
+): Promise<string[]> {
+  if (!sources.some(({ snapshot }) => snapshot?.nodeAddress)) return [];
+  const nodes = (await listItems<Node>(client, '/api/v1/nodes').catch(ignoreCodes(403))) ?? [];
+  const addresses = new Map(nodes.map((node) => [node.metadata.name, internalAddressOf(node)]));
+  return sources.flatMap((source) => {
+    const { node = '', nodeAddress } = source.snapshot ?? {};
+    const current = addresses.get(node);
+    if (!nodeAddress || !current || current === nodeAddress) return [];
+    return `Warning: this backup of ${keyOfSource(source)} is from the machine at ${nodeAddress}, but node ${node} is now at ${current}. If that was a clone, its data is outdated: choose another backup with --from.`;
+  });
 }
 
 /** Pure. `left` are the other claims of the same pods. */

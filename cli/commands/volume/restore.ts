@@ -9,7 +9,7 @@ import { ignoreCodes } from '../backup/list-items.js';
 import { parseClaim } from '../backup/parse-claim.js';
 import { acceptPlan } from '../backup/policy-plan.js';
 import { readBackups } from '../backup/read-backups.js';
-import { describeRestore, findLeftClaims } from './restore-plan.js';
+import { describeOtherMachines, describeRestore, findLeftClaims } from './restore-plan.js';
 import { chooseSources, listSource, type RestoreSource, type SourceChoice } from './restore-sources.js';
 
 interface RestoreOptions extends ConnectOptions, SourceChoice {
@@ -46,7 +46,7 @@ async function showPlan(
 ): Promise<boolean> {
   const replaces = options.as === undefined && sources.some(({ exists }) => exists);
   const left = replaces ? await findLeftClaims(client, namespace, sources) : [];
-  const plan = describeRestore(sources, left, options);
+  const plan = [...describeRestore(sources, left, options), ...(await describeOtherMachines(client, sources))];
   if (!replaces) stderr.lines(plan);
   return acceptPlan(replaces ? plan : [], options, 'Continue, and restart the pods?');
 }

@@ -152,10 +152,11 @@ export class ClaimSnapshots {
     const step = `Backing up ${first.hostPath ?? first.key} (${this.#counts.BackedUp} of ${total} done)`;
     const report = await this.run.begin(step);
     const time = this.run.now();
+    const nodeAddress = this.work.views.nodes.get(first.node)?.address;
     const results = await this.#takeSnapshots(group, time, report).catch(causeOf);
     await this.run.assertWanted();
     if (typeof results !== 'string') {
-      for (const [i, data] of group.entries()) await this.#recordSnapshot(data, results[i]!, time);
+      for (const [i, data] of group.entries()) await this.#recordSnapshot(data, results[i]!, { time, nodeAddress });
       return;
     }
     // A host path that is too large or too busy must not cost its pod's claims their backup.
@@ -164,9 +165,13 @@ export class ClaimSnapshots {
     if (isMixed) await this.#backUpGroup(claims, total);
   }
 
-  #recordSnapshot(data: CoveredData, result: SnapshotResult, time: string): Promise<void> {
+  #recordSnapshot(
+    data: CoveredData,
+    result: SnapshotResult,
+    taken: Pick<VolumeSnapshot, 'time' | 'nodeAddress'>,
+  ): Promise<void> {
     const { key, volume, ...origin } = data;
-    const snapshot = { targetId: this.run.targetId, tag: this.run.tag, ...result, time, ...origin };
+    const snapshot = { targetId: this.run.targetId, tag: this.run.tag, ...result, ...taken, ...origin };
     const details = volume ? { claim: detailsOf(volume) } : { node: data.node };
     return this.#record(key, { result: 'BackedUp', claimUid: data.claimUid, ...details }, data.hostPath, (catalog) => {
       const next = this.run.addSnapshot(catalog, snapshot);

@@ -1,5 +1,5 @@
 /** A copy of a node's disk boots while the original runs, is cut off or is off. At the end, the Node is deleted. */
-import { internalAddressOf } from '../../../actors/node-links/node-merge.js';
+import { internalAddressOf } from '../../../schemas/kinds/core/node-address.js';
 import { DUPLICATE_MACHINE } from '../../../schemas/messages/node-identity.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';

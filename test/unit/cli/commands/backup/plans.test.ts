@@ -3,7 +3,7 @@ import test from 'ava';
 import { describeShortening, planTarget } from '../../../../../cli/commands/backup/policy-plan.js';
 import { describeClaims, withLastOf } from '../../../../../cli/commands/backup/target-contents.js';
 import { findStoppedBackups } from '../../../../../cli/commands/doctor/backups.js';
-import { describeRestore } from '../../../../../cli/commands/volume/restore-plan.js';
+import { describeOtherMachines, describeRestore } from '../../../../../cli/commands/volume/restore-plan.js';
 import type { RestoreSource } from '../../../../../cli/commands/volume/restore-sources.js';
 import type { BackupPolicy } from '../../../../../schemas/backups/backup-policy.js';
 import type { VolumeBackup, VolumeSnapshot } from '../../../../../schemas/backups/volume-backup.js';
@@ -98,4 +98,18 @@ test('doctor reports backups that were taken over, are suspended or have failed'
   t.regex(textFor({ suspend: true }, {}), /suspended/);
   t.regex(textFor({}, { failure: event }), /the last one failed: of a cause/);
   t.is(textFor({}, {}), '[]');
+});
+
+test('a restore warns of a snapshot that another machine has taken for the node', async (t) => {
+  const node = { metadata: { name: 'm1' }, status: { addresses: [{ type: 'InternalIP', address: '10.0.0.1' }] } };
+  const client = { get: async () => ({ metadata: {}, items: [node] }) };
+  const warningsFor = (nodeAddress: string) =>
+    describeOtherMachines(client as never, [
+      { claim: { namespace: 'shop', claim: 'db' }, snapshot: { node: 'm1', nodeAddress } } as never,
+    ]);
+  t.deepEqual(await warningsFor('10.0.0.1'), []);
+  t.regex(
+    (await warningsFor('10.0.0.9')).join(),
+    /shop\/db is from the machine at 10.0.0.9, but node m1 is now at 10.0.0.1/,
+  );
 });
