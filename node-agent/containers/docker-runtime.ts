@@ -9,6 +9,7 @@ import { existsSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import type { ContainerInfo } from 'dockerode';
 import type { BusStream } from '../../bus/stream.js';
+import { agentLimits } from '../agent-limits.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { LogOptions } from '../../schemas/messages/node-link.js';
@@ -160,7 +161,8 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   private async queryInfo(): Promise<DockerInfo> {
-    if (!(await this.engine.isPodman())) return this.engine.promptly((docker) => docker.info());
+    if (!(await this.engine.isPodman()))
+      return this.engine.call((docker) => docker.info(), 'invalid', agentLimits.runtimeStatusMs);
     const nowMs = this.options.clock.monotonic();
     if (!this.podmanInfo || nowMs - this.podmanInfo.atMs > PODMAN_INFO_TTL_MS) {
       const { queryPodmanInfo } = await import('./docker/podman.js');

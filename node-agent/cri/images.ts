@@ -1,5 +1,4 @@
 /** Looks up, pulls, lists and removes the images of a CRI runtime. */
-import { agentLimits } from '../agent-limits.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { formatImageReference, parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import { type ImageInfo, type RegistryAuth, RuntimeError } from '../containers/container-runtime.js';
@@ -135,7 +134,7 @@ export class CriImages {
   }
 
   async list(): Promise<{ id: string; names: readonly string[]; sizeBytes: number }[]> {
-    const { images = [] } = await this.client.call(cri.listImages, {}, { deadlineMs: agentLimits.runtimeStatusMs });
+    const { images = [] } = await this.client.call(cri.listImages, {});
     return images.map(({ id = '', repoDigests = [], repoTags = [], sizeBytes = 0 }) => ({
       id,
       names: [...repoDigests, ...repoTags],

@@ -50,6 +50,8 @@ export interface HttpsResponse {
 /** Far larger than the largest page of a list. */
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
+const REFUSAL_MS = 500;
+
 /** No response was received, so the request may be retried once. */
 class UnansweredError extends Error {}
 
@@ -125,9 +127,14 @@ async function requestWithFallbacks(
   );
 }
 
-function hangUp(socket: Duplex): HttpsResponse {
-  socket.destroy();
-  return { status: 204, body: Buffer.alloc(0) };
+/** Waits briefly, because a node's agent passes on a pod's refusal only after it has opened the stream. */
+function hangUp(socket: Duplex): Promise<HttpsResponse> {
+  const ended = new Promise<HttpsResponse>((resolve, reject) => {
+    const refuse = (): void => reject(new Error('the server closed the connection'));
+    socket.on('error', reject).on('end', refuse).on('close', refuse).resume();
+    AbortSignal.timeout(REFUSAL_MS).addEventListener('abort', () => resolve({ status: 204, body: Buffer.alloc(0) }));
+  });
+  return ended.finally(() => socket.destroy());
 }
 
 /** Rejects when the signal aborts, and closes a connection that is established after that. */

@@ -5,6 +5,7 @@
  * disk in an instant, by preallocating.
  */
 import { existsSync, statfsSync, statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import type { Clock } from '../process/clock.js';
 import type { Database } from './lmdb-writer.js';
 import type { StoreLimits } from './store-limits.js';
@@ -14,6 +15,8 @@ const MiB = 1_048_576;
 const CHECK_EVERY_MS = 1_000;
 /** Frequent enough for a growing store, and late enough not to delay startup. */
 const RESERVE_EVERY_MS = 5_000;
+/** For a file system that cannot preallocate. Spawning `fallocate` blocks a large process for 10 ms or more. */
+const UNSUPPORTED_RETRY_MS = 600_000;
 const RESERVED_BYTES = 64 * MiB;
 const ONLY_FOR_DELETES_BYTES = 12 * MiB;
 /** Writes are not counted above this much free space. */
@@ -140,7 +143,9 @@ export class DiskSpace {
     if (this.#reserved >= wanted / 2) return;
     const range = ['--keep-size', '--offset', String(this.#end), '--length', String(wanted)];
     const { runProgram } = await import('../programs/run-program.js');
-    runProgram('fallocate', [...range, this.file]).catch(() => {});
+    await runProgram('fallocate', [...range, this.file]).catch(() => {});
+    const allocated = (await stat(this.file).catch(() => undefined))?.blocks ?? 0;
+    if (allocated * BLOCK_BYTES < this.#end + wanted / 2) this.#reservedMs = nowMs + UNSUPPORTED_RETRY_MS;
   }
 }
 

@@ -32,8 +32,8 @@ export interface ApprovedVersion {
 export interface RolloutFailure {
   readonly name: string;
   readonly revision: string;
-  /** The version's revision for a member without labels. It identifies the version once the member is gone. */
-  readonly baseRevision?: string;
+  /** Identifies the version once the member has left, and nothing can be rendered for it. */
+  readonly version?: string;
   readonly message: string;
 }
 

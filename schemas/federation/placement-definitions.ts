@@ -159,7 +159,7 @@ const allocationSpec = {
   clusters: list(object(share, ['name', 'replicas', 'weight'])),
   storeGeneration: integer,
   approved: anyObject,
-  failures: list(object({ name: string, revision: string, baseRevision: string, message: string })),
+  failures: list(object({ name: string, revision: string, version: string, message: string })),
 };
 
 const allocation = definitionOf(

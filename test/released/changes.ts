@@ -151,6 +151,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
       /^CustomResourceDefinition placements\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.replicas\.(description|enum\.[12]))$/,
   },
   {
+    by: "an Allocation's failure has a new field for its version",
+    change:
+      /^CustomResourceDefinition allocations\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.failures\.items\.properties\.version)$/,
+  },
+  {
     by: 'controllers delete the objects that a rollout has retained',
     change: /^ClusterRole system:controller:(federation-controller rules\.7|site-placement-controller rules\.11)$/,
   },

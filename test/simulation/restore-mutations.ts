@@ -81,8 +81,8 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     "a recreated namespace deletes its predecessor's objects",
     'features/federation/member-agent/work-applier.js',
     'integration/federation/namespace-origins',
-    '&& state.isForeign',
-    '&& false',
+    'await this.#origins.isForeignTombstone(manifest, item)',
+    'false',
   ],
   [
     'an overruled member deletes the claims of newer replicas',

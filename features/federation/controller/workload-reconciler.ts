@@ -109,7 +109,8 @@ export class WorkloadReconciler {
         await stopWrite(source, name)(client);
     const assignment = assignmentOf(workload, mode, decision);
     const recorded = allocation?.spec.failures ?? [];
-    const step = approved && rolloutStepOf(state, assignment, { approved, policy, recorded });
+    const hasLeft = (name: string): boolean => !views.member(name);
+    const step = approved && rolloutStepOf(state, assignment, { approved, policy, recorded, hasLeft });
     const spec: AllocationSpec = {
       type: source.type,
       uid: source.object.metadata.uid,

@@ -1,4 +1,5 @@
 /** Decides which version of a workload, and how many replicas, each member gets now. Pure. */
+import { createHash } from 'node:crypto';
 import type { RolloutFailure } from '../../../schemas/federation/allocation.js';
 import type { RolloutPolicy } from '../../../schemas/federation/placement.js';
 import type { Assignment } from './allocation/assignment.js';
@@ -16,18 +17,29 @@ import { progressOf } from './status/member-progress.js';
 /** Bounds the size of an Allocation. One is enough to halt. */
 const FAILURES_MAX = 20;
 
-/**
- * `approved` renders the last version that passed all stages. `recorded` failures outlast a Work's status, which no
- * longer counts once the Work is scaled.
- */
+interface RolloutHistory {
+  /** Renders the last version that passed all stages. */
+  readonly approved: Renderer;
+  readonly policy: RolloutPolicy;
+  /** These outlast a Work's status, which no longer counts once the Work is scaled. */
+  readonly recorded: readonly RolloutFailure[];
+  /** Whether the member is no longer in the federation. Deselecting or fencing it is how a user overrules its failure. */
+  readonly hasLeft?: (member: string) => boolean;
+}
+
+/** Like a revision, but for all members. */
+function versionIdOf(renderer: Renderer): string {
+  const base = renderer.variantFor({});
+  const text = JSON.stringify(['revision' in base ? base.revision : '', renderer.version.overrides]);
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
 export function rolloutStepOf(
   { source, renderer, works }: ObjectState,
   { members }: Assignment,
-  { approved, policy, recorded }: { approved: Renderer; policy: RolloutPolicy; recorded: readonly RolloutFailure[] },
+  { approved, policy, recorded, hasLeft }: RolloutHistory,
 ): RolloutStep & { readonly failures: readonly RolloutFailure[] } {
   const failures: RolloutFailure[] = [];
-  const base = renderer.variantFor({});
-  const baseRevision = 'revision' in base ? base.revision : undefined;
   const candidates = members.flatMap((member): Candidate[] => {
     const { name } = member;
     const [revision, work] = [renderFor(renderer, member)?.revision, works.get(name)];
@@ -36,20 +48,20 @@ export function rolloutStepOf(
     const { isObserved, isComplete, timeout } = progressOf(source.type, work, revision);
     const earlier = isObserved ? undefined : recorded.find((one) => one.name === name && one.revision === revision);
     const failure = (isUpdated ? (work.rejection ?? timeout) : undefined) ?? earlier?.message;
-    const lasting = baseRevision !== undefined && !member.isFenced && { baseRevision };
-    if (failure !== undefined) failures.push({ name, revision: revision!, ...lasting, message: quote(failure) });
+    if (failure !== undefined) {
+      const lasting = hasLeft && !member.isFenced && { version: versionIdOf(renderer) };
+      failures.push({ name, revision: revision!, ...lasting, message: quote(failure) });
+    }
     return [{ member, isUpdated, isComplete, failure }];
   });
-  const isOfDeparted = (one: RolloutFailure): boolean =>
-    one.baseRevision !== undefined &&
-    one.baseRevision === baseRevision &&
-    !members.some(({ name }) => name === one.name);
+  const isOfDeparted = ({ name, version }: RolloutFailure): boolean =>
+    hasLeft?.(name) === true && version === versionIdOf(renderer);
   const departed = candidates.length > 0 ? recorded.filter(isOfDeparted) : [];
   const step = departed.length > 0 ? haltedBy(departed) : nextRolloutStep(candidates, members.length, policy);
   return { ...step, failures: [...departed, ...failures].slice(0, FAILURES_MAX) };
 }
 
-/** A version stays a failure after its member was removed or deselected. */
+/** A version stays a failure after its member has left. */
 function haltedBy(failures: readonly RolloutFailure[]): RolloutStep {
   const causes = failures.map(({ name, message }) => [name, message] as const);
   const problems = problemWithCause('RolloutHalted', causes, 'the rollout failed in');

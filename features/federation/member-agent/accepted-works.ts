@@ -181,7 +181,7 @@ export class AcceptedWorks {
     for (const [name, work] of isOverruled ? changes : []) {
       const [item, own] = [itemOf(work), this.#works.get(name)];
       if (item?.spec.singleton && (!own || itemOf(own)?.spec.tombstone)) withheld.set(name, item.uid);
-      if (item && deletesSurplusClaims(item, itemOf(own))) withheld.set(name, work!.digest);
+      else if (item && deletesSurplusClaims(item, itemOf(own))) withheld.set(name, work!.digest);
     }
     return withheld;
   }

@@ -63,6 +63,16 @@ export class NamespaceOrigins {
     return kind === 'Namespace' && namespaceUid ? this.#checkNamespace(metadata.name, namespaceUid) : undefined;
   }
 
+  /** Whether a tombstone is from a namespace that the member has not accepted, and must leave its objects alone. */
+  async isForeignTombstone({ metadata }: Manifest, { namespaceUid }: WorkItem): Promise<boolean> {
+    const namespace = metadata.namespace ?? metadata.name;
+    if (namespaceUid === undefined) return false;
+    const recorded = await this.#readRecord(namespace);
+    return (
+      recorded !== undefined && recorded !== namespaceUid && recorded !== this.#liveItemOf(namespace)?.namespaceUid
+    );
+  }
+
   get #prefix(): string {
     return `${this.deps.hubId ?? 'hub'}/`;
   }
@@ -74,7 +84,7 @@ export class NamespaceOrigins {
     const remainder = await this.#findRemainder(name);
     if (remainder === undefined) return undefined;
     return conflict(
-      `the member has ${remainder} of another namespace named ${name}: delete the namespace there, or remove its annotation ${ORIGIN_ANNOTATION} to hand its data over`,
+      `the member has ${remainder} of another namespace named ${name}: if this one may have that data, remove the annotation ${ORIGIN_ANNOTATION} from the member's namespace; otherwise delete that namespace`,
     );
   }
 
@@ -83,9 +93,8 @@ export class NamespaceOrigins {
    * may arrive after them, and a deselected member has none.
    */
   async #checkObject(namespace: string, ownUid: string | undefined): Promise<StatusError | undefined> {
-    const text = this.#workOf(namespace)?.text;
-    const item = text === undefined ? undefined : (JSON.parse(text) as WorkItem);
-    const uid = item && !item.spec.tombstone ? item.namespaceUid : ownUid;
+    const item = this.#liveItemOf(namespace);
+    const uid = item ? item.namespaceUid : ownUid;
     if (uid === undefined || this.#verified.get(namespace) === uid) return undefined;
     const recorded = await this.#readRecord(namespace);
     if (recorded !== undefined && recorded !== uid)
@@ -94,6 +103,12 @@ export class NamespaceOrigins {
       );
     this.#verified.set(namespace, uid);
     return undefined;
+  }
+
+  #liveItemOf(namespace: string): WorkItem | undefined {
+    const text = this.#workOf(namespace)?.text;
+    const item = text === undefined ? undefined : (JSON.parse(text) as WorkItem);
+    return item?.spec.tombstone ? undefined : item;
   }
 
   #workOf(namespace: string): AcceptedWork | undefined {

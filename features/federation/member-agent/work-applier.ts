@@ -62,7 +62,7 @@ interface WorkState {
   failures: number;
   /** For `runOnce`: the member's Job has had a Work of this name without interruption. */
   continuesJob?: boolean;
-  /** The member's objects of these names are another namespace's, so a tombstone must leave them alone. */
+  /** The Work was refused for its namespace's origin. One from an earlier release does not name its namespace. */
   isForeign?: boolean;
   /** The digest of the version whose status has been reported. */
   reported?: string;
@@ -191,7 +191,7 @@ export class WorkApplier {
   /** Rejects if the object cannot be read. */
   async #reconcileObject(name: string, manifest: Manifest, item: WorkItem, state: WorkState): Promise<ObjectOutcome> {
     const { spec, uid, hasFinished, jobUid } = item;
-    if (spec.tombstone && state.isForeign) return {};
+    if (spec.tombstone && (state.isForeign || (await this.#origins.isForeignTombstone(manifest, item)))) return {};
     const tombstone = spec.tombstone && removalOf(manifest) === 'Stop' ? 'Delete' : spec.tombstone;
     if (tombstone === 'Orphan' && isSweep(manifest) && !isAgentsOwn(manifest))
       return sweepNamespace(manifest, this.deps);

@@ -6,7 +6,6 @@ import { availableParallelism } from 'node:os';
 import type { Readable } from 'node:stream';
 import Docker from 'dockerode';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { agentLimits } from '../../agent-limits.js';
 import { RuntimeError } from '../container-runtime.js';
 import { type DockerAddress, dockerOptions } from '../docker-address.js';
 import { Limiter } from '../../../runtime/process/limiter.js';
@@ -100,11 +99,6 @@ export class Engine {
       if (statusCodeOf(error) === NOT_MODIFIED) return undefined as T; // Already started or stopped, as requested.
       throw asRuntimeError(error, kind);
     });
-  }
-
-  /** For the requests of the node's status, so that an engine which hangs is noticed early. */
-  promptly<T>(request: (docker: Docker) => Promise<T>): Promise<T> {
-    return this.call(request, 'invalid', agentLimits.runtimeStatusMs);
   }
 
   runLimited<T>(request: (docker: Docker) => Promise<T>, kind: RuntimeError['kind'] = 'invalid'): Promise<T> {

@@ -120,7 +120,7 @@ export class DockerImages {
   }
 
   async list(): Promise<{ id: string; names: readonly string[]; sizeBytes: number }[]> {
-    const images = await this.engine.promptly((docker) => docker.listImages());
+    const images = await this.engine.call((docker) => docker.listImages());
     return images.map(({ Id, RepoTags, RepoDigests, Size }) => ({
       id: Id,
       names: [...(RepoDigests ?? []), ...(RepoTags ?? [])].filter((name) => !name.startsWith('<none>')),

@@ -43,6 +43,13 @@ test("a recreated namespace neither changes nor deletes its predecessor's object
   t.deepEqual(eu.data(), { team: 'ann' });
 });
 
+test("a tombstone alone deletes none of the predecessor's objects", async (t) => {
+  const { eu } = await afterAnn(t);
+  await putSettings(eu, 'bob', { tombstone: 'Delete' });
+  await eu.reported('settings', 'Deleted');
+  t.deepEqual(eu.data(), { team: 'ann' });
+});
+
 test('the same namespace takes its objects over again', async (t) => {
   const { eu } = await afterAnn(t);
   await runFor(eu, 'ann');

@@ -2,11 +2,14 @@
  * A data directory on a disk that another process fills. The disk is a small tmpfs that the test mounts and removes.
  */
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync, statfsSync, statSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, statfsSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
+import { DiskSpace } from '../../../runtime/snapshots/disk-space.js';
+import { STORE_LIMITS } from '../../../runtime/snapshots/store-limits.js';
+import { ManualClock } from '../../harness/stage/manual-clock.js';
 import { deadlineFor, until } from '../../harness/deadlines.js';
 import { type RawApi, rawApi } from '../../harness/cluster/raw-api.js';
 import { removeTroupe, type TroupeOptions, TroupeProcess } from '../../harness/cluster/troupe-process.js';
@@ -37,6 +40,13 @@ function fill(file: string): void {
   } finally {
     closeSync(fd);
   }
+}
+
+/** Shrinks the disk first, so that it needs no memory. */
+function fillAtOnce(disk: string): void {
+  const { blocks, bfree, bsize } = statfsSync(disk);
+  execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + 8 * MiB}`, disk]);
+  fill(path.join(disk, 'filler'));
 }
 
 const aConfigMap = (name: string, bytes: number): string =>
@@ -93,24 +103,32 @@ check('on a full disk all acknowledged writes survive, and deletions succeed and
   t.is((await restarted.api('POST', PATH, aConfigMap('after', 10))).status, 201);
 });
 
-for (const [when, megabytes, isReserved] of [
-  ['just after the start', 500, false],
-  ['although it had ample space', 20_000, true],
-] as const)
-  check(`the server survives a disk that fills in an instant, ${when}`, async (t) => {
-    t.timeout(deadlineFor(180_000));
-    const disk = aDisk(t, megabytes);
-    const data = path.join(disk, 'data');
-    const troupe = new TroupeProcess({ data });
-    t.teardown(() => removeTroupe(troupe));
-    await troupe.ready();
-    const api = rawApi(troupe.kubeconfig);
-    if (isReserved) await untilReserved(api, path.join(data, 'store', 'data.mdb'));
-    t.is((await api('POST', PATH, aConfigMap('first', 10))).status, 201);
-    const { blocks, bfree, bsize } = statfsSync(disk);
-    execFileSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize + MiB}`, disk]);
-    fill(path.join(disk, 'filler'));
-    let count = 0;
-    await untilStatus(503, () => api('POST', PATH, aConfigMap(`late-${count++}`, objectBytes)));
-    t.is((await api('GET', `${PATH}/first`)).status, 200);
-  });
+check('the server survives a large disk that fills in an instant', async (t) => {
+  t.timeout(deadlineFor(180_000));
+  const disk = aDisk(t, 20_000);
+  const data = path.join(disk, 'data');
+  const troupe = new TroupeProcess({ data });
+  t.teardown(() => removeTroupe(troupe));
+  await troupe.ready();
+  const api = rawApi(troupe.kubeconfig);
+  await untilReserved(api, path.join(data, 'store', 'data.mdb'));
+  t.is((await api('POST', PATH, aConfigMap('first', 10))).status, 201);
+  fillAtOnce(disk);
+  let count = 0;
+  await untilStatus(503, () => api('POST', PATH, aConfigMap(`late-${count++}`, objectBytes)));
+  t.is((await api('DELETE', `${PATH}/first`)).status, 200);
+});
+
+check('a store without a reserve notices a full disk before its next write or trim', async (t) => {
+  const disk = aDisk(t, 500);
+  const file = path.join(disk, 'data.mdb');
+  writeFileSync(file, '');
+  const tree = { treeBranchPageCount: 0, treeLeafPageCount: 0, overflowPages: 0 };
+  const db = { getStats: () => ({ ...tree, free: tree, pageSize: 4_096, lastPageNumber: 1 }) };
+  const space = new DiskSpace(file, db as never, new ManualClock());
+  const put = { write: { kind: 'put', bytes: Buffer.alloc(10) }, expected: 0 };
+  const isRefused = () => space.createSpaceCheck(STORE_LIMITS)(put as never);
+  t.deepEqual([isRefused(), space.canTrim()], [false, true]);
+  fillAtOnce(disk);
+  t.deepEqual([isRefused(), space.canTrim()], [true, false]);
+});

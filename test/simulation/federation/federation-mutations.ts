@@ -83,7 +83,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'if (lost.has(from))',
     'if (lost.has(from) || works.get(from)?.rejection)',
   ],
-  ['a finished Job gets a new Work', WHOLE, 'return !hasFinished(', 'return true || !hasFinished('],
+  ['a finished Job gets a new Work', WHOLE, '|| !hasFinished(', '|| true || !hasFinished('],
   ['a finished Job moves after a fence', WHOLE, 'if (hasFinished(', 'if (false && hasFinished('],
   ['an agent creates a finished Job again', `${HUB}objects/work-writes.js`, 'runOnce: true', 'runOnce: false'],
   [
@@ -117,7 +117,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'shares = totalOf(shares) < this.desired && this.state.works.size > 1 ? new Map() : this.#withoutSurplus(shares);',
   ],
   ['replicas never fail back', `${HUB}allocation/shares.js`, 'isFailback ? Math.min', 'false ? Math.min'],
-  ['a rollout waits for offline members', STAGES, 'candidates.filter(({ member }) => member.isActive)', 'candidates'],
+  ['a rollout waits for offline members', STAGES, 'member.isActive && !isComplete', '!isComplete'],
   ['a rollout ignores a failure', STAGES, 'failures.length > 0', 'false'],
   ['scaling lifts a halt', WORKLOADS, 'allocation?.spec.failures ?? []', '[]'],
   [

@@ -72,18 +72,18 @@ export const rejoinCases: Readonly<Record<string, Case>> = {
     await s.until(rule, () => b.find('Job', 'migrate')?.['status']?.succeeded);
   },
 
-  async 'a rollout stays halted when the member in which it failed is deselected'(s, rule) {
-    const [, b] = await s.join(10, { ring: '1' }, { ring: '2' });
+  async 'a rollout stays halted when the member in which it failed is removed'(s, rule) {
+    const [a, b] = await s.join(10, { ring: '1' }, { ring: '2' });
     await s.place({ rollout: { stagesBy: 'ring' } });
     await s.run('Deployment', 'web');
     await s.rolledOut('web');
     await s.setImage('web', BAD_IMAGE);
     await s.until(rule, () => s.condition('Placement', 'default', 'Ready')?.reason === 'RolloutHalted');
-    s.audit.mayLoseObjects.add('a');
-    await s.patch('Placement', 'default', { spec: { clusters: { matchLabels: { ring: '2' } } } });
+    a.isCut = true;
+    await s.request('DELETE', `${PROFILES}/a`);
     await s.holdsFor(60_000, rule, () => imageOf(b.find('Deployment', 'web')!) === 'v1');
     await s.setImage('web', 'v2');
-    await s.untilRunning(rule, 'web', [0, 1], 'v2');
+    await s.until(rule, () => b.running('web', 'v2') === 1);
   },
 
   async 'a finished Job does not run again in a member that rejoins, and its deletion reaches that member'(s, rule) {

@@ -15,6 +15,8 @@ import {
 } from '../../../../schemas/federation/work.js';
 import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
+import type { Job } from '../../../../schemas/meta/object.js';
+import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
 import { AUTOSCALER_TYPE } from '../hub-views.js';
 import { countPathsOf } from './custom-workload.js';
 import { addressOf } from './object-id.js';
@@ -50,6 +52,7 @@ function specOf({ id, type, key, kind, object, namespaceUid }: Source, rendered:
     uid: object.metadata.uid,
     revision,
     ...(namespaceUid && { namespaceUid }),
+    ...(type === 'jobs.batch' && target.isSingleton && finishOf(object as Job) && { hasFinished: true }),
     ...(countPaths && { countPaths }),
     ...(labels && { labels: { ...labels } }),
   };
