@@ -113,6 +113,9 @@ export const trapCases: Readonly<Record<string, Case>> = {
     const works = `/apis/multicluster.x-k8s.io/v1alpha1/namespaces/troupe-member-${owner.name}/works`;
     await s.request('DELETE', `${works}/${workNameOf('jobs.batch', 'shop/migrate')}`);
     await s.holdsFor(20_000, rule, hasRunOnce);
+    // An agent of an earlier release would take a new Work for a Job to run.
+    const work = `troupe-member-${owner.name}/${workNameOf('jobs.batch', 'shop/migrate')}`;
+    s.expect(rule, s.hub.get('works.multicluster.x-k8s.io', work), undefined);
     s.expect(rule, s.hub.get('allocations.troupe.dev', 'shop/job-migrate')!['spec'].clusters[0].name, owner.name);
   },
 

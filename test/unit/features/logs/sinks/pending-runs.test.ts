@@ -31,9 +31,9 @@ test('a run that is deleted before it was sent leaves a line, until the sink has
   await runs.read(1_024);
   logs.read = async () => undefined;
   await runs.read(1_024);
-  const { streams, acknowledge } = await runs.read(1_024);
-  t.like(streams, [{ source: { pod: 'audit' }, lines: { length: 1 } }]);
-  t.regex(streams[0]!.lines[0]![3], /^\[troupe\] lines between .* were dropped/);
-  acknowledge();
+  const batch = await runs.read(1_024);
+  t.like(batch.streams, [{ source: { pod: 'audit' }, lines: { length: 1 } }]);
+  t.regex(batch.streams[0]!.lines[0]![3], /^\[troupe\] lines between .* were dropped/);
+  batch.acknowledge();
   t.deepEqual((await runs.read(1_024)).streams, []);
 });
