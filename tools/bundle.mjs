@@ -37,7 +37,7 @@ const standby = await build({
   bundle: true,
   minify: true,
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   write: false,
 });
 writeFileSync(
@@ -126,7 +126,7 @@ const options = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   minifySyntax: true,
   minifyWhitespace: true,
   sourcemap: false,
@@ -174,6 +174,7 @@ await build({
 });
 
 // `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.
+// The SDK still runs on the versions of Node.js that earlier releases supported.
 const sdkOptions = {
   absWorkingDir: root,
   metafile: true,
@@ -202,11 +203,18 @@ const runner = await build({
   ...sdkOptions,
   entryPoints: ['sdk/process/pod-main.ts'],
   outfile: path.join(compiled, 'sdk-package/runner.mjs'),
-  target: 'node24',
+  target: 'node24', // A deployed extension keeps its image.
   minifySyntax: true,
   minifyWhitespace: true,
   plugins: [requireHttp, omitStartCluster],
   banner: { js: defineRequire },
+});
+const typeTransformer = await build({
+  ...sdkOptions,
+  entryPoints: ['amaro'],
+  outfile: path.join(compiled, 'sdk-package/transform-types.cjs'),
+  target: 'node26',
+  format: 'cjs',
 });
 
 // An installed package runs this on the Node.js of the PATH, if that one is too old for the server.
@@ -237,5 +245,5 @@ const quoted = ['kubernetes-models', '@kubernetes-models/apimachinery'].map((nam
   npmComponent(root, `node_modules/${name}`),
 );
 writeNotices(root, 'troupe', outdir, [...bundledComponents(root, [metafile, simulator.metafile]), ...quoted]);
-const sdkComponents = bundledComponents(root, [sdk.metafile, commonSdk.metafile, runner.metafile]);
+const sdkComponents = bundledComponents(root, [sdk, commonSdk, runner, typeTransformer].map((one) => one.metafile));
 writeNotices(root, 'troupe-sdk', path.join(compiled, 'sdk-package'), sdkComponents);

@@ -1,5 +1,5 @@
 /** Baseline for creates over HTTP: the same kind of server, which only reads each request body and sends it back. */
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { makeCertificates } from '../harness/certificate.js';
 import { answerParent } from '../harness/subprocess.js';
@@ -8,7 +8,7 @@ const certificates = makeCertificates();
 const server = createSecureServer({ ...certificates.server, requestCert: true, rejectUnauthorized: false });
 
 server.on('session', (session) => session.setLocalWindowSize(16 * 1024 * 1024));
-server.on('stream', (stream) => {
+server.on('stream', (stream: ServerHttp2Stream) => {
   let first: Buffer | undefined;
   let rest: Buffer[] | undefined;
   stream.on('data', (chunk: Buffer) => {

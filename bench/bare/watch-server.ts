@@ -3,7 +3,7 @@
  * each accepts it.
  */
 import type { ServerResponse } from 'node:http';
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import type { Writable } from 'node:stream';
 import { makeCertificates } from '../harness/certificate.js';
@@ -33,7 +33,7 @@ server.on('request', (request, response) => {
   join(response as unknown as Writable);
 });
 server.removeAllListeners('stream');
-server.on('stream', (stream) => {
+server.on('stream', (stream: ServerHttp2Stream) => {
   stream.respond({ ':status': 200, 'content-type': 'application/json' });
   join(stream);
 });

@@ -63,7 +63,7 @@ export class H2Connection {
             windowUpdate(WINDOW_MAX - FIRST_WINDOW),
           ]),
         );
-        socket.on('data', (chunk) => connection.#read(chunk));
+        socket.on('data', (chunk: Buffer) => connection.#read(chunk));
         resolve(connection);
       });
     });

@@ -86,7 +86,7 @@ function openH1({ host, port, ca, cert, key }: Target, path: string, counter: Ev
     });
     socket.once('error', reject);
     socket.once('close', () => isClosed || ended++);
-    socket.on('data', (bytes) => counter.add(bytes));
+    socket.on('data', (bytes: Buffer) => counter.add(bytes));
     socket.once('secureConnect', () => {
       socket.write(`GET ${path} HTTP/1.1\r\nhost: ${host}:${port}\r\naccept: application/json\r\n\r\n`);
       resolve();

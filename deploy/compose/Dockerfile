@@ -4,7 +4,7 @@ FROM debian:bookworm-slim AS built
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates nodejs npm
 WORKDIR /opt/troupe
 COPY . .
-# Installs the locked dependencies, including Node 24, then compiles and bundles.
+# Installs the locked dependencies, including Node 26, then compiles and bundles.
 RUN node cli/bootstrap.cjs build
 
 FROM debian:bookworm-slim

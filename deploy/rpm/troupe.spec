@@ -12,7 +12,7 @@ Summary: Container orchestrator that speaks the Kubernetes API
 License: Apache-2.0
 # The bundled Node and its modules are private: they provide nothing to other packages.
 AutoReqProv: no
-Requires: glibc >= 2.34, libstdc++ >= 11, iproute, nftables, perl-interpreter, util-linux
+Requires: glibc >= 2.34, libatomic, libstdc++ >= 11, iproute, nftables, perl-interpreter, util-linux
 Requires(pre,posttrans,postun): coreutils, findutils
 Recommends: (moby-engine or docker-ce or containerd or containerd.io or cri-o), ipvsadm
 Suggests: valkey, nats-server, etcd, haproxy, nfs-utils

@@ -13,7 +13,10 @@ export class GrpcServer {
   readonly #server: Http2Server = createServer();
 
   constructor() {
-    this.#server.on('stream', (stream, headers) => void this.#serve(stream, String(headers[':path'])));
+    this.#server.on(
+      'stream',
+      (stream: ServerHttp2Stream, headers) => void this.#serve(stream, String(headers[':path'])),
+    );
     this.#server.on('sessionError', () => {});
   }
 

@@ -3,8 +3,9 @@
  * `troupe/sdk` always resolves to this copy of the SDK, which matches the runner.
  */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { isBuiltin, type ModuleHooks, registerHooks, stripTypeScriptTypes } from 'node:module';
+import { createRequire, isBuiltin, type ModuleHooks, registerHooks, stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { transformSync } from 'amaro';
 import { decodeText } from '../../schemas/encoding/yaml/decode-text.js';
 import type { Extension } from '../definitions/extension.js';
 import * as sdk from '../index.js';
@@ -37,7 +38,15 @@ let hooks: ModuleHooks | undefined;
 
 const isFile = (url: URL) => statSync(url, { throwIfNoEntry: false })?.isFile() === true;
 
-/** Stripping keeps line numbers, but cannot express enums and parameter properties. */
+/** Compiles enums and parameter properties, which Node.js 26 cannot. The compiler is a separate file, because it has 3 MB. */
+function transformTypes(text: string): string {
+  const compiler: { transformSync: typeof transformSync } = createRequire(import.meta.url)(
+    'troupe/build/sdk-package/transform-types.cjs',
+  );
+  return compiler.transformSync(text, { mode: 'transform' }).code;
+}
+
+/** Stripping keeps line numbers, so it is tried first. */
 function stripTypes(text: string, file: string): string {
   const emitWarning = Object.getOwnPropertyDescriptor(process, 'emitWarning')!;
   process.emitWarning = () => {}; // That the function is experimental.
@@ -46,11 +55,11 @@ function stripTypes(text: string, file: string): string {
       return stripTypeScriptTypes(text);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') throw error;
-      return stripTypeScriptTypes(text, { mode: 'transform' });
+      return transformTypes(text);
     }
   } catch (error) {
-    const { message, stack = '' } = error as Error;
-    const line = /^[^\n]*:(\d+)\n/.exec(stack)?.[1];
+    const { message, stack = '', startLine } = error as Error & { startLine?: number };
+    const line = startLine ?? /^[^\n]*:(\d+)\n/.exec(stack)?.[1];
     throw new Error(`${message.split('\n')[0]} (${file}${line ? `:${line}` : ''})`);
   } finally {
     Object.defineProperty(process, 'emitWarning', emitWarning);

@@ -1,5 +1,5 @@
 /** Connects a real node to its neighbors, and to its site's local network. */
-import { createPrivateKey, generateKeyPairSync, type JsonWebKey } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync, type webcrypto } from 'node:crypto';
 import path from 'node:path';
 import type { LoadHealing } from '../../node-agent/node/lazy-healing.js';
 import { SavedInFile } from '../../node-agent/node/site-store.js';
@@ -31,7 +31,7 @@ export async function openHealing(
   parts: HealingParts,
 ): Promise<{ readonly annotations: Readonly<Record<string, string>>; readonly load: LoadHealing }> {
   const fileOf = <T>(name: string) => new SavedInFile<T>(path.join(dataDirectory, name), parts.reportDamage);
-  const file = fileOf<JsonWebKey>(NEIGHBOR_KEY_FILE);
+  const file = fileOf<webcrypto.JsonWebKey>(NEIGHBOR_KEY_FILE);
   const saved = await file.load();
   const key = typeof saved === 'object' ? saved : generateKeyPairSync('x25519').privateKey.export({ format: 'jwk' });
   if (key !== saved)

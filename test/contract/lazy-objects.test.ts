@@ -147,7 +147,7 @@ async function compareWithModel(t: ExecutionContext, open: OpenStage): Promise<v
         await opened.end();
       }
     }),
-    { numRuns: 40, includeErrorInReport: true },
+    { numRuns: 40 },
   );
   const fetched = Life.fetched - fetchedBefore;
   t.true(fetched > 100, `${fetched} objects were fetched`);

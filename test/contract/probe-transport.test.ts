@@ -1,5 +1,5 @@
 import { createServer as createHttp } from 'node:http';
-import { createServer as createHttp2 } from 'node:http2';
+import { createServer as createHttp2, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, createServer as createTcp, type Server } from 'node:net';
 import test from 'ava';
 import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-transport.js';
@@ -45,7 +45,7 @@ test('refused connections and timeouts are reported with the error messages of G
 
 test('a gRPC probe queries the health service with the given service name', async (t) => {
   const server = createHttp2();
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const chunks: Buffer[] = [];
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.on('end', () => {

@@ -1,7 +1,7 @@
 /**
  * fast-check with a fixed seed. By default it derives one from the time, so a commit could pass once and fail later.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { testSeed } from './test-size.js';
 
 fc.configureGlobal({ seed: testSeed });

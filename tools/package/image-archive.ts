@@ -27,7 +27,8 @@ import { archive, hashOf, seal } from './seal.js';
 const run = promisify(execFile);
 
 /** The tools that the node agent uses and a shell (`base`), and the servers that `troupe run` starts (`servers`). */
-const base = 'base-files base-passwd dash coreutils sed grep tar gzip util-linux mount passwd perl-base libstdc++6';
+const base =
+  'base-files base-passwd dash coreutils sed grep tar gzip util-linux mount passwd perl-base libatomic1 libstdc++6';
 const servers = 'redis-server nats-server etcd-server haproxy iproute2 nftables';
 export const DEBIAN_PACKAGES = `${base} ${servers}`.split(' ');
 const links = { bin: 'usr/bin', sbin: 'usr/sbin', lib: 'usr/lib', lib64: 'usr/lib64' };

@@ -15,7 +15,11 @@ import { makeScriptArchive } from './script-archive.js';
 import { hashOf } from './seal.js';
 
 const run = promisify(execFile);
-const packages = [...debianPackages([...ENGINE_DEPENDENCIES, 'redis', 'nats', 'etcd', 'haproxy']), 'libstdc++6'];
+const packages = [
+  ...debianPackages([...ENGINE_DEPENDENCIES, 'redis', 'nats', 'etcd', 'haproxy']),
+  'libatomic1',
+  'libstdc++6',
+];
 
 /** Builds the installer at `file`. `directory` is an empty staging directory. */
 export async function makeOfflineInstaller(source: Source, directory: string, file: string): Promise<void> {

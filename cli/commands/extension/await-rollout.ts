@@ -24,7 +24,7 @@ const templateOf = ({ spec }: { readonly spec?: Pick<PodObject['spec'], 'volumes
 };
 
 function hintFor(reason: string, detail: string): string {
-  if (BAD_IMAGE.test(reason)) return '. Pass --image with an image of Node.js 24 that the nodes have or can pull';
+  if (BAD_IMAGE.test(reason)) return '. Pass --image with an image of Node.js 26 that the nodes have or can pull';
   return detail === 'OOMKilled' ? '. Raise --memory' : '';
 }
 

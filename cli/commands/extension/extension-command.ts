@@ -69,7 +69,7 @@ export function addExtension(program: Command): void {
         'force',
       ]),
     )
-    .option('--image <name>', 'An image with Node.js 24 (default: built on a single node, otherwise from Docker Hub)')
+    .option('--image <name>', 'An image with Node.js 26 (default: built on a single node, otherwise from Docker Hub)')
     .option('--replicas <count>', 'Number of pods (default: 2 for an admission rule, otherwise 1)', parseReplicas)
     .option('--memory <quantity>', 'Memory limit of each pod (default: 256Mi)')
     .option('--cpu <quantity>', 'CPU limit of each pod (default: 500m)')

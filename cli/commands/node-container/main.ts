@@ -55,6 +55,7 @@ async function serveDistributedAgent(clusterId: string): Promise<void> {
 
 function openLink(): { readonly link: Link; readonly onPoll: () => void } {
   leaveRestartsToParent();
+  // @ts-expect-error The types omit this documented form.
   const link = new Link(Duplex.from({ readable: process.stdin, writable: process.stdout }));
   let silence: NodeJS.Timeout | undefined;
   void link.closed.then(() => setTimeout(() => process.exit(1), STOP_MS_MAX));

@@ -63,6 +63,7 @@ function awaitHelperConnection(helper: RootProcess): Promise<Duplex> {
     stderr.setEncoding('utf8').on('data', (text: string) => {
       output += text;
       if (output !== 'ok') return;
+      // @ts-expect-error The types omit this documented form.
       const both = Duplex.from({ readable: stdout, writable: stdin });
       both.once('close', () => helper.kill());
       resolve(both);

@@ -1,5 +1,5 @@
 /** Generates a pod's private key, and the PKCS#10 request that proves its possession to the signer. */
-import { generateKeyPair, type KeyPairKeyObjectResult, sign } from 'node:crypto';
+import { generateKeyPair, type KeyObject, sign } from 'node:crypto';
 import { promisify } from 'node:util';
 import { bitString, element, integer, oid, sequence, tagged } from '../../../schemas/encoding/der.js';
 import { VolumeError } from '../pod-volumes.js';
@@ -12,7 +12,7 @@ export interface PodKey {
 }
 
 interface KeyType {
-  generate(): Promise<KeyPairKeyObjectResult>;
+  generate(): Promise<{ publicKey: KeyObject; privateKey: KeyObject }>;
   readonly digest: string | null;
   readonly algorithm: Buffer;
 }

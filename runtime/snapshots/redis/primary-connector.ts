@@ -66,8 +66,10 @@ class PrimaryConnector extends AbstractConnector {
     const overlap = hosts.length === 1 ? (): Promise<void> => sleep(this.clock, OVERLAP_MS) : undefined;
     const { host, socket } = await dialFirst(hosts, { port, signal, pause, overlap });
     if (!tls) return socket;
-    return startTls(socket, host, { ca: tls.ca }, signal).catch((error: Error) => {
-      throw signal.aborted ? new Error(`timeout: no TLS handshake with ${host}:${port}`) : error;
-    });
+    return startTls(socket, host, { ca: typeof tls === 'object' ? tls.ca : undefined }, signal).catch(
+      (error: Error) => {
+        throw signal.aborted ? new Error(`timeout: no TLS handshake with ${host}:${port}`) : error;
+      },
+    );
   }
 }

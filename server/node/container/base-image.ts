@@ -6,7 +6,7 @@ import { pullWithAnyAuth } from '../../../node-agent/pod/pull-attempts.js';
 import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 
 /** The version is that of the Node.js packages for Linux. */
-export const BASE_IMAGE = 'node:24.21.0-bookworm-slim';
+export const BASE_IMAGE = 'node:26.15.1-bookworm-slim';
 /** The digest of the tag's multi-architecture index, from `repos/node/remote` in the repository docker-library/repo-info. */
 export const BASE_IMAGE_DIGEST = 'sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6';
 

@@ -12,7 +12,7 @@ export const SHARED_MODULE = readFileSync(path.join(root, 'test/harness/programs
 const KUBERNETES_MODULE = path.join(root, 'test/reference/oracle/kubernetes/kubelet/go.mod');
 
 /** Go downloads this toolchain if it is not the installed one. */
-export const SHARED_TOOLCHAIN = { GOTOOLCHAIN: 'go1.27.3' };
+export const SHARED_TOOLCHAIN = { GOTOOLCHAIN: 'go1.27.5' };
 
 export const hasGo = (): boolean => onPath('go');
 

@@ -1,7 +1,7 @@
 // The programs that compile against one set of libraries, which Go then builds only once.
 module troupe.dev/addons
 
-go 1.27.3
+go 1.27.5
 
 require (
 	k8s.io/kubernetes v1.37.3

@@ -49,7 +49,7 @@ type Ending = { teardown(end: () => void): void };
 /** Returns the socket's path. The server stops with the test. */
 export function keyServiceServer(t: Ending): Promise<string> {
   const server = createServer();
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     void buffer(stream).then((body) => answer(stream, String(headers[':path']), body));
   });
   return listening(t, server);

@@ -224,9 +224,9 @@ const runScript = (script: string, env: NodeJS.ProcessEnv) =>
 test('a Node that cannot run Troupe is reported in one line, before anything is installed', (t) => {
   const checkout = aCheckout(t);
   const cases = [
-    ['22.1.0', 'freebsd', /^troupe: npm has no Node 24 package for freebsd-x64, and this is Node 22.1.0: .*\n$/],
-    ['12.22.9', 'darwin', /^troupe: Node 18 or newer not found .*nodejs.org\n$/],
-    ['24.21.0', 'win32', /^troupe: .*use WSL2.*\n$/],
+    ['22.1.0', 'freebsd', /^troupe: npm has no Node 26 package for freebsd-x64, and this is Node 22.1.0: .*\n$/],
+    ['12.22.9', 'darwin', /^troupe: Node 26 not found .*nodejs.org\n$/],
+    ['26.15.1', 'win32', /^troupe: .*use WSL2.*\n$/],
   ] as const;
   for (const [version, platform, message] of cases) {
     const { status, stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version, platform));
@@ -236,7 +236,7 @@ test('a Node that cannot run Troupe is reported in one line, before anything is 
   t.deepEqual(checkout.calls(), []);
 });
 
-test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) => {
+test('on macOS, an older Node hands over to the Node 26 that npm installs', (t) => {
   const { optionalDependencies } = JSON.parse(
     readFileSync(path.join(root, 'tools/node-packages/package.json'), 'utf8'),
   );
@@ -257,8 +257,8 @@ test("in a checkout without glibc, npm's Node is passed over for a recent one on
   mkdirSync(path.dirname(broken), { recursive: true });
   writeFileSync(broken, '#!/lib64/missing-loader\n', { mode: 0o755 });
   const startWith = (version: string) => runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version));
-  t.regex(startWith('22.1.0').stderr, /\ntroupe: npm's Node 24 does not run .*glibc.*Alpine.*\n$/);
-  t.is(startWith('24.21.0').status, 0);
+  t.regex(startWith('22.1.0').stderr, /\ntroupe: npm's Node 26 does not run .*glibc.*Alpine.*\n$/);
+  t.is(startWith('26.15.1').status, 0);
   t.deepEqual(checkout.calls(), ['install', 'bundle', 'run']);
 });
 
@@ -285,6 +285,6 @@ test('the launcher finds its package through relative links, with a readlink tha
   mkdirSync(inCheckout('a b/bin'), { recursive: true });
   symlinkSync('../../path/troupe', inCheckout('a b/bin/troupe'));
   symlinkSync('../cli/troupe.sh', inCheckout('path/troupe'));
-  const { stderr } = runScript(inCheckout('a b/bin/troupe'), pretending(checkout, '24.21.0'));
+  const { stderr } = runScript(inCheckout('a b/bin/troupe'), pretending(checkout, '26.15.1'));
   t.deepEqual(checkout.calls(), ['run'], stderr);
 });

@@ -33,7 +33,7 @@ web.on('upgrade', ({ headers }, socket) => {
 web.listen(8_080, '0.0.0.0');
 
 const calls = http2.createServer();
-calls.on('stream', (stream) => {
+calls.on('stream', (stream: http2.ServerHttp2Stream) => {
   stream.on('error', () => {});
   stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
   stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));

@@ -66,7 +66,7 @@ test('bus errors and plain errors keep their class and message', (t) => {
   }
 });
 
-test('plain data survives a round trip', (t) => {
+test('plain data survives a round trip', async (t) => {
   const value = fc.letrec((tie) => ({
     any: fc.oneof(
       { maxDepth: 4 },
@@ -86,7 +86,7 @@ test('plain data survives a round trip', (t) => {
       ),
     ),
   })).any;
-  fc.assert(fc.property(value, (data) => void t.deepEqual(decode(encode(data)), data)));
+  await fc.assert(fc.property(value, (data) => void t.deepEqual(decode(encode(data)), data)));
 });
 
 test('undefined properties are dropped, undefined round-trips, and keys may be named like methods', (t) => {
@@ -107,7 +107,7 @@ test('byte arrays round-trip, including views of a larger buffer', (t) => {
   t.deepEqual([...got.part], [...part]);
 });
 
-test('malformed input only ever causes a MalformedMessageError', (t) => {
+test('malformed input only ever causes a MalformedMessageError', async (t) => {
   const refusedAs = (bytes: Uint8Array) => {
     try {
       decode(bytes);
@@ -115,14 +115,14 @@ test('malformed input only ever causes a MalformedMessageError', (t) => {
       if (!(error instanceof MalformedMessageError)) throw error;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       refusedAs(bytes);
     }),
     { numRuns: 5_000 },
   );
   const message = encode({ list: [1, 'two', { three: Buffer.alloc(300) }], more: 'x'.repeat(300) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(message.length - 1), fc.nat(255), (at, byte) => {
       const bent = Buffer.from(message);
       bent[at] = byte;

@@ -62,7 +62,7 @@ test('a rule that throws, hangs or returns no reason follows its failure policy'
     }
 });
 
-test('a created JSON Patch turns one object into the other', (t) => {
+test('a created JSON Patch turns one object into the other', async (t) => {
   const keys = fc.constantFrom('a', 'a/b', '~1', '');
   const { object } = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -73,7 +73,7 @@ test('a created JSON Patch turns one object into the other', (t) => {
     ),
     object: fc.dictionary(keys, tie('value'), { noNullPrototype: true }),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       object,
       object,

@@ -1,6 +1,6 @@
 module envtest
 
-go 1.26.0
+go 1.27.0
 
 // Kubernetes' libraries are at the version that the other checks build, so that they share Go's build cache.
 require (

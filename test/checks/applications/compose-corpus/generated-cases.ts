@@ -81,7 +81,9 @@ const kinds: readonly fc.Arbitrary<OwnCase>[] = [
 ];
 
 /** Each case is named by its content, so that a failure shows its input. */
-export function generatedCases(count: number): OwnCases {
-  const all = kinds.flatMap((kind) => fc.sample(kind, Math.ceil(count / kinds.length)));
+export async function generatedCases(count: number): Promise<OwnCases> {
+  const all = (
+    await Promise.all(kinds.map((kind) => fc.sample(kind, { numRuns: Math.ceil(count / kinds.length) })))
+  ).flat();
   return Object.fromEntries(all.map((own) => [JSON.stringify(Object.values(own.tree).at(-1)), own]));
 }

@@ -53,7 +53,8 @@ if (!compose) {
 
 const answers = await compareOwn('own projects', cases);
 if (values.record) writeAnswers(answers);
-if (Number(values.generated) > 0) await compareOwn('generated projects', generatedCases(Number(values.generated)));
+if (Number(values.generated) > 0)
+  await compareOwn('generated projects', await generatedCases(Number(values.generated)));
 if (corpus) await comparePublic(corpus);
 if (corpus) await convertPublic(corpus, values.verbose ?? false);
 

@@ -10,7 +10,8 @@ import { SUITE } from './bare-debian.js';
 
 const run = promisify(execFile);
 const scripts = path.resolve(import.meta.dirname, '../../../../../test/checks/node/packages');
-const PACKAGES = 'base-files bash coreutils dash diffutils dpkg grep libc-bin libstdc++6 sed tar util-linux'.split(' ');
+const PACKAGES =
+  'base-files bash coreutils dash diffutils dpkg grep libatomic1 libc-bin libstdc++6 sed tar util-linux'.split(' ');
 
 export async function checkArm64(archive: string, progress: Progress): Promise<void> {
   const cache = await cachedDirectory('arm64-debian', (directory) =>

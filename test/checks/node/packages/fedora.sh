@@ -31,7 +31,7 @@ END
 chmod 755 /usr/local/bin/publish
 
 # What Debian's packages provide here, under Fedora's names.
-publish system 1 'Provides: /bin/sh, glibc = 2.36, libstdc++ = 12, iproute, nftables, perl-interpreter, util-linux, coreutils, findutils'
+publish system 1 'Provides: /bin/sh, glibc = 2.36, libatomic, libstdc++ = 12, iproute, nftables, perl-interpreter, util-linux, coreutils, findutils'
 dnf -qy install system
 
 # The servers are real: fedora.ts has copied Debian 12's NATS, and Debian 13's Valkey with its libraries.

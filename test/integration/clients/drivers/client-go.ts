@@ -31,4 +31,4 @@ if (Number(minor) >= 24) {
     const { stdout } = await run(program, [troupe.kubeconfig, namespace], { timeout: deadlineFor(60_000) });
     t.is(stdout, expected);
   });
-} else test.skip('client-go (skipped: no Go ≥ 1.24)', () => undefined);
+} else test.skip('client-go (skipped: no Go ≥ 1.27)', () => undefined);

@@ -1,6 +1,6 @@
 /**
  * Queries Kubernetes' own CEL implementation, and records its answers for the suite or reports where Troupe's differ:
- * `node build/test/reference/oracle/cel/query-cel-go.js record`, `… compare FROM COUNT`. Requires Node 24, Go ≥ 1.26 and, on the
+ * `node build/test/reference/oracle/cel/query-cel-go.js record`, `… compare FROM COUNT`. Requires Node 26, Go ≥ 1.27 and, on the
  * first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';

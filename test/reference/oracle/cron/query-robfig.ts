@@ -1,6 +1,6 @@
 /**
  * Queries github.com/robfig/cron for the run times of schedules, and records its answers for the suite: `node
- * build/test/reference/oracle/cron/query-robfig.js`. Requires Node 24, Go ≥ 1.24 and, on the first run, the Go module proxy.
+ * build/test/reference/oracle/cron/query-robfig.js`. Requires Node 26, Go ≥ 1.27 and, on the first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

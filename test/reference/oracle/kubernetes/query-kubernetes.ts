@@ -1,7 +1,7 @@
 /**
  * Queries Kubernetes' own code, and records its answers for the suite or reports where Troupe's differ: `node
- * build/test/reference/oracle/kubernetes/query-kubernetes.js record`, `… compare MECHANISM FROM COUNT`. Requires Node 24, Go ≥
- * 1.26 and, on the first run, the Go module proxy.
+ * build/test/reference/oracle/kubernetes/query-kubernetes.js record`, `… compare MECHANISM FROM COUNT`. Requires Node 26, Go ≥
+ * 1.27 and, on the first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -29,7 +29,7 @@ function unlessRefused(object: KubeObject, act: (object: KubeObject) => KubeObje
   }
 }
 
-test('any object of a stored kind is either rejected, or stored and printable as a table row', (t) => {
+test('any object of a stored kind is either rejected, or stored and printable as a table row', async (t) => {
   for (const kind of storedKinds.filter((one) => !hiddenKinds.includes(one))) {
     const minimal = structuredClone(minimalObjects[kind.type] ?? {});
     const stored = newObject(decoded(kind, minimal, minimal.metadata?.name), kind, rules).object;
@@ -48,7 +48,7 @@ test('any object of a stored kind is either rejected, or stored and printable as
     });
     // The suite uses a fixed seed. Set SEED to try other inputs.
     const [seed, numRuns] = [Number(process.env['SEED'] ?? 1), Number(process.env['RUNS'] ?? 40)];
-    fc.assert(property, { seed, numRuns, endOnFailure: true, includeErrorInReport: true });
+    await fc.assert(property, { seed, numRuns, endOnFailure: true });
   }
   t.pass();
 });

@@ -28,8 +28,8 @@ test('a message up to the size limit is split into chunks that fit the payload l
   });
 });
 
-test('interleaved transfers are reassembled independently', (t) => {
-  fc.assert(
+test('interleaved transfers are reassembled independently', async (t) => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(2), { minLength: 60, maxLength: 60 }), (order) => {
       const messages = [1, 2, 3].map((fill) => Buffer.alloc(300_000, fill));
       const queues = messages.map((message, n) => chunksOf(message, `t${n}`));

@@ -1,4 +1,4 @@
-import { createPublicKey, generateKeyPairSync, type JsonWebKey, verify } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, type webcrypto, verify } from 'node:crypto';
 import test from 'ava';
 import { ServiceAccountTokens } from '../../../../gateway/access/service-account-tokens.js';
 import type { TokenRules } from '../../../../gateway/access/token-rules.js';
@@ -52,7 +52,7 @@ test('a token can be verified with the published keys', (t) => {
   const tokens = new ServiceAccountTokens(privateKey, new ManualClock(), new SystemRandom(), () => true);
   const [header = '', body = '', signature = ''] = tokens.issue(subject).token.split('.');
   const { kid, alg } = JSON.parse(Buffer.from(header, 'base64url').toString()) as { kid: string; alg: string };
-  const [jwk] = tokens.keys as [JsonWebKey & { kid: string; alg: string }];
+  const [jwk] = tokens.keys as [webcrypto.JsonWebKey & { kid: string; alg: string }];
   t.deepEqual([kid, alg], [jwk.kid, jwk.alg]);
   const key = createPublicKey({ key: jwk, format: 'jwk' });
   const text = Buffer.from(`${header}.${body}`);

@@ -103,7 +103,7 @@ test('malformed queries get an error code; short messages and responses are igno
   t.deepEqual([reply.readUInt16BE(0), reply[3]! & 0xf, reply[HEADER_BYTES + 5]], [9, 0, 1]);
 });
 
-test('garbage never throws, as a query or as an answer from upstream', (t) => {
+test('garbage never throws, as a query or as an answer from upstream', async (t) => {
   const seeds = [aQuery(`web.${svc}`, 'A', { edns: 1_232 }), aQuery('a.b', 'SRV')];
   const query = read(seeds[0]!);
   const answer = writeAnswer(query, answerOf(recordsOf(), zone, query.name, recordTypes.SRV)!, 5);
@@ -117,7 +117,7 @@ test('garbage never throws, as a query or as an answer from upstream', (t) => {
     }
     fitted(query, message, 512);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(mutated, ([seed, changes, length]) => {
       const message = Buffer.from(seed.subarray(0, length));
       for (const [at, byte] of changes) if (at < message.length) message[at] = byte;
@@ -125,6 +125,6 @@ test('garbage never throws, as a query or as an answer from upstream', (t) => {
     }),
     { numRuns: 5_000 },
   );
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => check(Buffer.from(bytes))));
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => check(Buffer.from(bytes))));
   t.pass();
 });

@@ -6,7 +6,7 @@ import { checkHealth } from '../../../../node-agent/probes/grpc-health.js';
 
 async function serving(t: ExecutionContext, answer: (stream: ServerHttp2Stream) => void): Promise<string> {
   const server = createServer();
-  server.on('stream', (stream) => answer(stream));
+  server.on('stream', (stream: ServerHttp2Stream) => answer(stream));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.teardown(() => server.close());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -25,13 +25,13 @@ function cut(bytes: Buffer, lengths: readonly number[]): Buffer[] {
   return [...chunks, bytes.subarray(at)];
 }
 
-test('frames parse the same however the bytes are chunked', (t) => {
+test('frames parse the same however the bytes are chunked', async (t) => {
   const bytes = Buffer.concat([
     controlFrame(1, frameFlag.fin, Buffer.from('0123456789abc')),
     dataFrame(5, Buffer.from('payload'), true),
     pingFrame(7),
   ]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 12 }), { maxLength: 12 }), (lengths) => {
       const frames = parseAll(cut(bytes, lengths));
       const data = frames.filter((frame) => frame.kind === 'data');

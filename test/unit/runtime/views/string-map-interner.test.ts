@@ -2,12 +2,12 @@ import test from 'ava';
 import { RecentStringMapInterner, StringMapInterner } from '../../../../runtime/views/string-map-interner.js';
 import { fc } from '../../../harness/fast-check.js';
 
-test('an interned map always equals its input, regardless of earlier calls', (t) => {
+test('an interned map always equals its input, regardless of earlier calls', async (t) => {
   const texts = fc.dictionary(
     fc.constantFrom('a', 'b', 'ab', '1 1 a'),
     fc.constantFrom('', 'a', '1 1 bc', 'b1 0 a', '\0'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(texts, { maxLength: 40 }), (asked) => {
       const shared = new StringMapInterner(5);
       for (const set of asked) t.deepEqual(shared.intern(set), set);

@@ -46,8 +46,8 @@ const pod = fc.record({
   }),
 });
 
-test('the managed fields of a new object do not depend on previously created objects', (t) => {
-  fc.assert(
+test('the managed fields of a new object do not depend on previously created objects', async (t) => {
+  await fc.assert(
     fc.property(pod, (object) => {
       const made = object as unknown as KubeObject;
       t.is(createdFieldsText(made, pods), textOfSet(createdFields(made, pods)));

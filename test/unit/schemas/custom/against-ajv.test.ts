@@ -12,19 +12,19 @@ const SCHEMAS = 100;
 const VALUES_EACH = 200;
 
 /** Calls `check` with each random schema and a list of values generated for it. */
-function eachCase(check: (schema: JsonSchema, values: readonly unknown[]) => void): void {
+async function eachCase(check: (schema: JsonSchema, values: readonly unknown[]) => void): Promise<void> {
   const property = fc.property(schemas, fc.nat(), (schema, seed) =>
     check(schema, valuesFor(schema, seed, VALUES_EACH)),
   );
-  fc.assert(property, { numRuns: SCHEMAS });
+  await fc.assert(property, { numRuns: SCHEMAS });
 }
 
 const judge = new Ajv({ strict: false, ownProperties: true, validateSchema: false });
 const cleaner = new Ajv({ ...judge.opts, useDefaults: true, removeAdditional: true });
 
-test('validation agrees with ajv on 20,000 random values', (t) => {
+test('validation agrees with ajv on 20,000 random values', async (t) => {
   let valid = 0;
-  eachCase((schema, values) => {
+  await eachCase((schema, values) => {
     const isValid = judge.compile(ajvSchemaOf(schema));
     const node = new SchemaNode(schema);
     for (const value of values) {
@@ -61,9 +61,9 @@ function withSomeDefaults(schema: JsonSchema): JsonSchema {
 
 const hasNull = (value: unknown): boolean => JSON.stringify(value).includes('null');
 
-test('valid values are pruned and defaulted as in ajv, without mutating the input', (t) => {
+test('valid values are pruned and defaulted as in ajv, without mutating the input', async (t) => {
   let compared = 0;
-  eachCase((plain, values) => {
+  await eachCase((plain, values) => {
     const schema = withSomeDefaults(plain);
     const clean = cleaner.compile(ajvSchemaOf(schema, true));
     const node = new SchemaNode(schema);

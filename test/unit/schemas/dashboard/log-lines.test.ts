@@ -24,9 +24,9 @@ test('titles, hyperlinks and cursor movements are removed, and an unfinished seq
   t.is(stripEscapes('a\x1b]0;the error'), 'a\x1b]0;the error');
 });
 
-test('the styled parts of any line are few, and add up to its text', (t) => {
+test('the styled parts of any line are few, and add up to its text', async (t) => {
   const piece = fc.constantFrom('\x1b', '[', ']', '31', ';', 'm', '\x07', 'a', '\x1b[32mx', '\x1b[38;5m');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 900, size: 'max' }), (pieces) => {
       const parts = parseStyledText(pieces.join(''));
       return parts.length <= 65 && parts.map(({ text }) => text).join('') === stripEscapes(pieces.join(''));
@@ -47,8 +47,8 @@ test('a JSON line is split into level, message and fields, and long IDs keep the
   for (const text of ['{"a":', '{}', '[1]', 'plain']) t.is(parseStructuredLine(text), undefined);
 });
 
-test('lines that arrive in any batches end up in the order of their times, and equal times keep their order', (t) => {
-  fc.assert(
+test('lines that arrive in any batches end up in the order of their times, and equal times keep their order', async (t) => {
+  await fc.assert(
     fc.property(fc.array(fc.array(fc.nat(20))), (batches) => {
       const timeline = new LogTimeline();
       const lines = batches.map((times) => times.map((ms) => aLine('a', ms)));

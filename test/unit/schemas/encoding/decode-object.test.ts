@@ -149,8 +149,8 @@ test('YAML bodies use YAML 1.1 scalars, but times of day and dates stay strings'
   );
 });
 
-test('the slow parser agrees with JSON.parse on valid JSON', (t) => {
-  fc.assert(
+test('the slow parser agrees with JSON.parse on valid JSON', async (t) => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.constantFrom(undefined, 2), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent);
       t.deepEqual(parseSlowly(text), { value: JSON.parse(text), duplicates: [] });
@@ -161,8 +161,8 @@ test('the slow parser agrees with JSON.parse on valid JSON', (t) => {
   t.pass();
 });
 
-test('the slow parser rejects exactly the inputs that JSON.parse rejects', (t) => {
-  fc.assert(
+test('the slow parser rejects exactly the inputs that JSON.parse rejects', async (t) => {
+  await fc.assert(
     fc.property(
       fc.jsonValue(),
       fc.nat(),
@@ -185,7 +185,7 @@ test('the slow parser rejects exactly the inputs that JSON.parse rejects', (t) =
   t.pass();
 });
 
-test('the single-pass decoder gives the same objects, warnings and errors as the slow path', (t) => {
+test('the single-pass decoder gives the same objects, warnings and errors as the slow path', async (t) => {
   const pod = 'io.k8s.api.core.v1.Pod';
   const told = (text: string, mode: FieldValidation) => {
     try {
@@ -197,7 +197,7 @@ test('the single-pass decoder gives the same objects, warnings and errors as the
     }
   };
   const careful = 'unknown field "careful"';
-  fc.assert(
+  await fc.assert(
     fc.property(podTexts('"last":1'), (text) => {
       // A number that may have lost precision forces the slow path.
       const slow = text.replace(/"last":1}$/, '"careful":1e400}');

@@ -5,9 +5,9 @@ import { fc } from '../../../harness/fast-check.js';
 
 const expected = (text: string) => text.replaceAll(/\\[^]?/g, '').split('"').length - 1;
 
-test('unescaped quotes are counted, regardless of block boundaries', (t) => {
+test('unescaped quotes are counted, regardless of block boundaries', async (t) => {
   const texts = fc.string({ unit: fc.constantFrom('"', '\\', 'a', 'é'), maxLength: 100 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => t.is(countQuotes(Buffer.from(text)), expected(text))),
     { numRuns: 1000 },
   );

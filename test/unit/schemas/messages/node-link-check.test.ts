@@ -43,8 +43,8 @@ test('names with slashes, oversized lists and wrong types are rejected with the 
     t.throws(() => validateUpMessage(method, message), { instanceOf: BadRequestError, message: expected });
 });
 
-test('a message with any one value replaced is either accepted or rejected as a BadRequest', (t) => {
-  fc.assert(
+test('a message with any one value replaced is either accepted or rejected as a BadRequest', async (t) => {
+  await fc.assert(
     fc.property(spoiltMessages('node-a', 'u-1'), ({ method, message }) => {
       try {
         validateUpMessage(method as UpMethod, message);

@@ -18,8 +18,8 @@ const objects = fc.record({
   ownerReferences: fc.array(fc.record({ uid: fc.string(), controller: fc.boolean() }), { maxLength: 2 }),
 });
 
-test('readMetadata matches a full parse, with and without managedFields and resourceVersion', (t) => {
-  fc.assert(
+test('readMetadata matches a full parse, with and without managedFields and resourceVersion', async (t) => {
+  await fc.assert(
     fc.property(objects, fc.constantFrom('', managed), fc.boolean(), (metadata, managedFields, isVersioned) => {
       const object = { kind: 'A', apiVersion: 'v1', metadata: { name: 'x', uid: 'u', ...metadata }, data: { a: '}' } };
       const stored = encodeCanonical(object as unknown as KubeObject, managedFields);
@@ -30,7 +30,7 @@ test('readMetadata matches a full parse, with and without managedFields and reso
   );
 });
 
-test('SharedMetadataReader returns the right shared fields for each object, in any order', (t) => {
+test('SharedMetadataReader returns the right shared fields for each object, in any order', async (t) => {
   const own = fc.record({
     name: fc.string({ minLength: 1 }),
     namespace: fc.option(fc.string(), { nil: undefined }),
@@ -38,7 +38,7 @@ test('SharedMetadataReader returns the right shared fields for each object, in a
     creationTimestamp: fc.constantFrom('then', 'now'),
   });
   const one = fc.tuple(own, fc.constantFrom('', managed), fc.nat(2));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(objects, { minLength: 3, maxLength: 3 }), fc.array(one, { maxLength: 10 }), (rests, list) => {
       const reader = new SharedMetadataReader();
       for (const [metadata, managedFields, i] of list) {

@@ -5,8 +5,8 @@ import { fc } from '../../../harness/fast-check.js';
 
 const asText = (value: unknown) => jsonBytes(value).toString();
 
-test('any JSON value is encoded to the same bytes as by JSON.stringify', (t) => {
-  fc.assert(
+test('any JSON value is encoded to the same bytes as by JSON.stringify', async (t) => {
+  await fc.assert(
     fc.property(fc.jsonValue({ depthSize: 'large', stringUnit: 'binary' }), (value) => {
       t.is(asText(value), JSON.stringify(value));
     }),

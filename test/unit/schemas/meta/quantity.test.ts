@@ -63,12 +63,12 @@ test('sums and comparisons are exact, whatever the formats', (t) => {
   t.is(quantityOfBytes(1_073_741_824), '1Gi');
 });
 
-test('canonicalization preserves the value and is idempotent', (t) => {
+test('canonicalization preserves the value and is idempotent', async (t) => {
   const suffixes = ['', 'm', 'k', 'M', 'G', 'Ki', 'Mi', 'Gi', 'e3', 'E-2', 'u'];
   const texts = fc
     .tuple(fc.integer({ min: -99_999, max: 99_999 }), fc.integer({ min: 0, max: 999 }), fc.constantFrom(...suffixes))
     .map(([whole, fraction, suffix]) => `${whole}.${fraction}${suffix}`);
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const canonical = canonicalQuantity(text) as string;
       return canonicalQuantity(canonical) === canonical && nanosOfQuantity(canonical) === nanosOfQuantity(text);

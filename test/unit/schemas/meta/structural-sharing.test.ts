@@ -14,7 +14,7 @@ test('equal parts are reused from the previous object, and changed parts come fr
   t.is(shareEqualParts(structuredClone(previous), previous), previous);
 });
 
-test('the result equals the next object, and neither input is mutated', (t) => {
+test('the result equals the next object, and neither input is mutated', async (t) => {
   const value = fc.letrec<{ any: unknown }>((tie) => ({
     any: fc.oneof(
       { maxDepth: 4 },
@@ -24,7 +24,7 @@ test('the result equals the next object, and neither input is mutated', (t) => {
       fc.constantFrom(JSON.parse('{"__proto__":1,"a":1}'), JSON.parse('{"a":2,"__proto__":1}')),
     ),
   })).any;
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (next, previous) => {
       const texts = [JSON.stringify(next), JSON.stringify(previous)];
       const made = shareEqualParts(next, previous);

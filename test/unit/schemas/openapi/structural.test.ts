@@ -192,12 +192,12 @@ test('shared parts of an object are copied before they are changed', (t) => {
   t.deepEqual(frozen.containers[0], { name: 'c', image: '', typo: 1 });
 });
 
-test('normalization is idempotent', (t) => {
+test('normalization is idempotent', async (t) => {
   const objects = fc.object({
     key: fc.constantFrom('metadata', 'spec', 'labels', 'containers', 'name', 'volumes', 'x'),
     maxDepth: 4,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(objects, (object) => {
       const once = normalizeObject(object, pod, 'Strict');
       if (once.error) return;

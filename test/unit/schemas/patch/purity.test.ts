@@ -21,8 +21,8 @@ const { document } = fc.letrec<{ document: object; value: unknown }>((tie) => ({
   ),
 }));
 
-test('a JSON patch computed from two documents turns one into the other without mutating it', (t) => {
-  fc.assert(
+test('a JSON patch computed from two documents turns one into the other without mutating it', async (t) => {
+  await fc.assert(
     fc.property(document, document, (from, to) => {
       const patch = JSON.parse(JSON.stringify(createPatch(from, to)));
       if (patch.some(({ path }: { path: string }) => path === '')) return;
@@ -31,8 +31,8 @@ test('a JSON patch computed from two documents turns one into the other without 
   );
 });
 
-test('a merge patch is idempotent and mutates neither input', (t) => {
-  fc.assert(
+test('a merge patch is idempotent and mutates neither input', async (t) => {
+  await fc.assert(
     fc.property(document, document, (object, patch) => {
       const once = applyMergePatch(frozen(object), frozen(patch));
       t.is(applyMergePatch(frozen(once), patch), once);
@@ -40,8 +40,8 @@ test('a merge patch is idempotent and mutates neither input', (t) => {
   );
 });
 
-test('without merge keys a strategic merge patch is a merge patch', (t) => {
-  fc.assert(
+test('without merge keys a strategic merge patch is a merge patch', async (t) => {
+  await fc.assert(
     fc.property(document, document, (object, patch) => {
       const merged = applyMergePatch(frozen(object), frozen(patch));
       t.deepEqual(applyStrategicMergePatch(object, patch, undefined), merged);

@@ -1,5 +1,5 @@
 import test from 'ava';
-import fc from 'fast-check';
+import { fc } from '../../../harness/fast-check.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { applyMergePatch } from '../../../../schemas/patch/merge-patch.js';
 import { createMergePatch, mergeThreeWay } from '../../../../schemas/patch/three-way-merge.js';
@@ -39,8 +39,8 @@ test('a choice does not apply once the other side has changed the field again', 
   t.not(idWith(2), idWith(3));
 });
 
-test('if only one side changed, the merge is that side', (t) => {
-  t.notThrows(() =>
+test('if only one side changed, the merge is that side', async (t) => {
+  await t.notThrowsAsync(
     fc.assert(
       fc.property(object, object, (base, changed) =>
         [mergeThreeWay(base, changed, base), mergeThreeWay(base, base, changed)].every(
@@ -52,8 +52,8 @@ test('if only one side changed, the merge is that side', (t) => {
   );
 });
 
-test('a created merge patch produces the target, and is empty without a change', (t) => {
-  t.notThrows(() =>
+test('a created merge patch produces the target, and is empty without a change', async (t) => {
+  await t.notThrowsAsync(
     fc.assert(
       fc.property(
         object,

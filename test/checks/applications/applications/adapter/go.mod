@@ -1,5 +1,5 @@
 module adapter
 
-go 1.26.0
+go 1.27.0
 
 require sigs.k8s.io/custom-metrics-apiserver v1.36.0

@@ -1,6 +1,6 @@
 module troupe.dev/gateway-suite
 
-go 1.26.0
+go 1.27.0
 
 require (
 	sigs.k8s.io/gateway-api v1.6.3

@@ -1,7 +1,7 @@
 // The driver, and the sidecars that are built beside it. test/checks/node/csi/main.ts adds the versions of Kubernetes' libraries.
 module troupe/csi-driver
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/kubernetes-csi/external-attacher/v4 v4.13.1

@@ -1,6 +1,6 @@
 module collector
 
-go 1.24
+go 1.27.0
 
 require (
 	go.opentelemetry.io/collector/component v1.36.0

@@ -1,5 +1,5 @@
 module troupe/robfig
 
-go 1.24
+go 1.27.0
 
 require github.com/robfig/cron/v3 v3.0.1

@@ -1,6 +1,6 @@
 module troupe/kubernetes-answers
 
-go 1.26.0
+go 1.27.0
 
 require (
 	gopkg.in/evanphx/json-patch.v4 v4.13.0

@@ -31,12 +31,12 @@ test('over many workloads, the remainder goes to each of three equal members equ
   for (const { name } of seats) t.true(Math.abs(winners.filter((winner) => winner === name).length - 300) < 50, name);
 });
 
-test('scaling in two steps equals scaling at once, and scaling down undoes the last step', (t) => {
+test('scaling in two steps equals scaling at once, and scaling down undoes the last step', async (t) => {
   const members = fc.array(fc.record({ weight: fc.integer({ min: 1, max: 50 }), group: fc.constantFrom('eu', 'us') }), {
     minLength: 1,
     maxLength: 6,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(members, fc.nat(30), fc.nat(30), (all, first, second) => {
       const seats = all.map((fields, i) => seat(`m${i}`, fields));
       const after = (count: number) => seats.map((one) => ({ ...one, replicas: add(seats, count)[one.name] ?? 0 }));

@@ -33,8 +33,8 @@ const rolloutOf = (all: readonly Progress[], desired: number, isDuplicated: bool
   isComplete: all.every(({ isComplete }) => isComplete),
 });
 
-test("the counts of divided replicas are the members' sums", (t) => {
-  fc.assert(
+test("the counts of divided replicas are the members' sums", async (t) => {
+  await fc.assert(
     fc.property(members, fc.nat(2), (all, unplaced) => {
       const counts = combineCounts({
         desired: sum(all, 'desired') + unplaced,
@@ -52,8 +52,8 @@ test("the counts of divided replicas are the members' sums", (t) => {
   );
 });
 
-test("kubectl's rule sees a finished rollout exactly when every member has finished, whatever its own replicas", (t) => {
-  fc.assert(
+test("kubectl's rule sees a finished rollout exactly when every member has finished, whatever its own replicas", async (t) => {
+  await fc.assert(
     fc.property(members, fc.integer({ min: 1, max: 5 }), fc.boolean(), (all, desired, isDuplicated) => {
       const { replicas, updated, available } = combineCounts(rolloutOf(all, desired, isDuplicated));
       const looksFinished = updated >= desired && replicas <= updated && available >= updated;
@@ -67,8 +67,8 @@ test("kubectl's rule sees a finished rollout exactly when every member has finis
   );
 });
 
-test('an incomplete rollout counts only pods that exist', (t) => {
-  fc.assert(
+test('an incomplete rollout counts only pods that exist', async (t) => {
+  await fc.assert(
     fc.property(members, fc.nat(12), fc.boolean(), (all, desired, isDuplicated) => {
       const rollout = rolloutOf(all, desired, isDuplicated);
       fc.pre(!rollout.isComplete);

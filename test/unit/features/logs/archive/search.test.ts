@@ -9,7 +9,7 @@ const criText = (lines: readonly string[]) =>
 const joined = (parts: readonly string[], maxLength: number) =>
   fc.array(fc.constantFrom(...parts), { maxLength }).map((all) => all.join(''));
 
-test('skipping lines by their literals finds exactly the lines that the pattern matches', (t) => {
+test('skipping lines by their literals finds exactly the lines that the pattern matches', async (t) => {
   const parts = [
     'a',
     'B',
@@ -36,7 +36,7 @@ test('skipping lines by their literals finds exactly the lines that the pattern 
   ];
   const patterns = fc.tuple(fc.constantFrom('', '(?i)'), joined(parts, 6)).map((both) => both.join(''));
   const texts = fc.array(joined(['a', 'A', 'b', 'B', 'K', '\u212a', 'é', 'É', 'out', '0', ' '], 5), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(patterns, texts, (pattern, lines) => {
       fc.pre(findPatternError(pattern) === undefined);
       const found = compileScanner({ ...everything, pattern })(criText(lines), 0).map(({ text }) => text);

@@ -24,9 +24,9 @@ const safe = fc.letrec<{ whole: string; atom: string }>((tie) => ({
     .map((parts) => parts.map(([atom, count]) => (/^(\^|\$|\\b)$/.test(atom) ? atom : atom + count)).join('')),
 })).whole;
 
-test('patterns match as in JavaScript for the syntax that both support', (t) => {
+test('patterns match as in JavaScript for the syntax that both support', async (t) => {
   const texts = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '1', ' '), maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(safe, texts, (pattern, text) => {
       const ours = Pattern.of(pattern);
       t.is(ours.test(text), new RegExp(pattern, 'u').test(text), `${pattern} in ${text}`);

@@ -281,11 +281,11 @@ for (const [what, bytesSent, message] of [
   });
 }
 
-test('a randomly corrupted body is either decoded or rejected as a BadRequest', (t) => {
+test('a randomly corrupted body is either decoded or rejected as a BadRequest', async (t) => {
   const whole = hex(kubectlBodies.deployment);
   const places = fc.nat(whole.length - 1);
   const damages = fc.array(fc.tuple(places, fc.nat(255)), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(damages, fc.nat(whole.length), (changes, length) => {
       const damaged = Buffer.from(whole.subarray(0, length));
       for (const [at, byte] of changes) if (at < length) damaged[at] = byte;

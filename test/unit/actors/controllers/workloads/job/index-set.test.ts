@@ -6,8 +6,8 @@ const END = 12;
 const indexes = fc.uniqueArray(fc.nat(END - 1));
 const setOf = (...among: number[]) => IndexSet.parse('', END).with(among);
 
-test('an IndexSet behaves like a list of numbers and round-trips through its text form', (t) => {
-  fc.assert(
+test('an IndexSet behaves like a list of numbers and round-trips through its text form', async (t) => {
+  await fc.assert(
     fc.property(indexes, indexes, (some, others) => {
       const [a, b] = [setOf(...some), setOf(...others)];
       const all = Array.from({ length: END }, (_, index) => index);

@@ -89,8 +89,8 @@ for (const [what, spec] of [
     { completions: 5, parallelism: 3, completionMode: 'Indexed', backoffLimitPerIndex: 2 },
   ],
 ] as const) {
-  test(`each finished pod is counted once, whenever the controller is killed: ${what}`, (t) => {
-    fc.assert(
+  test(`each finished pod is counted once, whenever the controller is killed: ${what}`, async (t) => {
+    await fc.assert(
       fc.property(fc.array(event, { minLength: 5, maxLength: 40 }), (events) => {
         const world = new World(aJob(spec));
         for (const { luck, nth, fails } of events) {
