@@ -58,18 +58,12 @@ const resolveGenerated = {
 /** The packages with which dockerode builds images and reaches Docker over SSH. Troupe does neither. */
 const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;
 
-/** Troupe uses only the auth providers of Kubernetes' client. Its API classes would be half of all the code to parse. */
-const unusedByAuthProviders = /^(\.\/gen\/index\.js|undici)$/;
-
 /** Replaces those imports with a module that throws when it is used. */
 const omitUnused = {
   name: 'omit-unused',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: unusedByDockerode }, ({ path: name, importer }) =>
       importer.includes('/node_modules/docker') ? { path: name, namespace: 'omitted' } : undefined,
-    );
-    onResolve({ filter: unusedByAuthProviders }, ({ path: name, importer }) =>
-      importer.endsWith('/@kubernetes/client-node/dist/config.js') ? { path: name, namespace: 'omitted' } : undefined,
     );
     onLoad({ filter: /.*/, namespace: 'omitted' }, ({ path: name }) => ({
       contents: `module.exports = { Client: class { constructor() { throw new Error('${name} is not part of this bundle'); } } };`,

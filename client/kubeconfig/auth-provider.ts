@@ -1,20 +1,50 @@
-/** A user's deprecated `auth-provider`, such as `gcp`. Only this needs the library, which takes 20 MB. */
-import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
-import type { CredentialSource } from './credential-source.js';
+/** A user's deprecated `auth-provider` other than `oidc`: `gcp`, `azure`, or any with a `tokenFile`. */
+import { readFileSync } from 'node:fs';
+import type { Clock } from '../../runtime/process/clock.js';
+import { valuesAt } from '../../schemas/custom/json-path.js';
+import { parseJsonPath } from '../../schemas/custom/json-path-parser.js';
+import { parseYaml } from '../../schemas/encoding/yaml/parse-yaml.js';
+import type { Credentials, CredentialSource } from './credential-source.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
+import { runCredentialProgram } from './run-exec-plugin.js';
 
-export function authProvider(user: KubeconfigEntry): CredentialSource {
-  const config = new KubeConfig();
-  config.loadFromClusterAndUser(
-    { name: 'unused', server: '', skipTLSVerify: false },
-    { name: user.name, authProvider: user.fields['auth-provider'] },
-  );
-  return async () => {
-    const options: { headers: Record<string, string>; cert?: string; key?: string } = { headers: {} };
-    await config.applyToHTTPSOptions(options).catch((error: Error) => {
+const CLOUDS = ['gcp', 'azure'];
+
+export function authProvider(user: KubeconfigEntry, clock: Clock): CredentialSource {
+  const provider = user.child('auth-provider', user.name);
+  const config = provider.child('config', user.name);
+  const read = async (): Promise<Credentials> => {
+    if (CLOUDS.includes(provider.text('name'))) return savedToken(config, clock.now()) ?? fetchToken(config);
+    const file = config.text('tokenFile');
+    return file ? { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` } : {};
+  };
+  return () =>
+    read().catch((error: Error) => {
       throw new Error(`the kubeconfig's auth-provider failed: ${error.message}`);
     });
-    const { headers, cert, key } = options;
-    return { authorization: headers['Authorization'], ...(cert && { cert, key }) };
-  };
+}
+
+/** Undefined if there is none, or if it has expired. */
+function savedToken(config: KubeconfigEntry, nowMs: number): Credentials | undefined {
+  const token = config.text('access-token');
+  const expiresAtMs = Date.parse(config.text('expiry')) || Number(config.fields['expires-on']) * 1_000 || Infinity;
+  return token && expiresAtMs > nowMs ? { authorization: `Bearer ${token}`, expiresAtMs } : undefined;
+}
+
+async function fetchToken(config: KubeconfigEntry): Promise<Credentials> {
+  const command = config.text('cmd-path');
+  if (!command) throw new Error('it has no valid access-token and no cmd-path: log in again');
+  const args = config.text('cmd-args').match(/\S+/g) ?? [];
+  const { value } = parseYaml(await runCredentialProgram(command, args, { stdio: ['ignore', 'pipe', 'inherit'] }));
+  const token = textAt(value, config.text('token-key') || '{.access_token}');
+  if (!token) throw new Error(`${command} printed no token at its token-key`);
+  const expiry = textAt(value, config.text('expiry-key') || '{.token_expiry}');
+  return { authorization: `Bearer ${token}`, expiresAtMs: Date.parse(expiry) || Infinity };
+}
+
+/** `key` is a JSONPath in braces. */
+function textAt(output: unknown, key: string): string {
+  const path = parseJsonPath(key.slice(1, -1));
+  const [found] = (path && valuesAt(output, path)) ?? [];
+  return typeof found === 'string' ? found : '';
 }

@@ -37,10 +37,15 @@ async function run(exec: KubeconfigEntry, cluster: KubeconfigEntry): Promise<Buf
   const command = exec.text('command');
   // Earlier releases look for a relative path in the working directory.
   const program = command.includes('/') && existsSync(exec.path('command')) ? exec.path('command') : command;
-  const child = startProgram(program, exec.list('args').map(String), {
+  return runCredentialProgram(program, exec.list('args').map(String), {
     env: { ...process.env, ...Object.fromEntries(variables), KUBERNETES_EXEC_INFO: JSON.stringify(info) },
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
   });
+}
+
+/** Returns the program's output. Rejects with one line. */
+export async function runCredentialProgram(...start: Parameters<typeof startProgram>): Promise<Buffer> {
+  const child = startProgram(...start);
   const limits = {
     deadlineMs: RUN_MINUTES_MAX * 60_000,
     outputBytesMax: OUTPUT_BYTES_MAX,

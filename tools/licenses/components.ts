@@ -23,11 +23,6 @@ const STANDARD_TERMS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['Unlicense', ['tweetnacl', 'This is free']],
 ]);
 
-/** Packages whose published files contain copies of their dependencies, which esbuild therefore does not see. */
-const INLINED: ReadonlyMap<string, readonly string[]> = new Map([
-  ['node_modules/jsonpath-plus', ['jsep', '@jsep-plugin/assignment', '@jsep-plugin/regex']],
-]);
-
 const read = (...parts: string[]): string => readFileSync(path.resolve(...parts), 'utf8').trim();
 
 /** The directory's license files and notices. Empty if it has no license file. */
@@ -78,10 +73,9 @@ export function bundledComponents(root: string, metafiles: readonly Metafile[]):
     text: `Copyright The Kubernetes Authors\n\n${read(root, 'LICENSE')}`,
   });
   const directories = packageDirectoriesOf(files);
-  const inlined = directories.flatMap((each) => INLINED.get(each) ?? []).map((name) => `node_modules/${name}`);
   const crds = files.filter((file) => file.includes('/gateway-api-packed.'));
   return [
-    ...[...directories, ...inlined].map((directory) => npmComponent(root, directory)),
+    ...directories.map((directory) => npmComponent(root, directory)),
     ...crds.map((file) => ofKubernetes('gateway-api-crds', /Gateway API ([\d.]+)/.exec(read(root, file))![1]!)),
     // All of Troupe is built on the types that are generated from this file.
     ofKubernetes('kubernetes-api-types', JSON.parse(read(root, 'tools/openapi/kubernetes-types.json')).version),

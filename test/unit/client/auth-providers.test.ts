@@ -67,3 +67,27 @@ test("the gcp provider's access token is sent", async (t) => {
   const { source } = aKubeconfig(t, 'gcp', { 'access-token': 'abc' });
   t.is((await source()).authorization, 'Bearer abc');
 });
+
+test("an expired gcp or azure token is replaced with the command's", async (t) => {
+  const command = {
+    'access-token': 'old',
+    'cmd-path': 'echo',
+    'cmd-args': '{"credential": {"token": "$HOME", "until": "2030-01-01T00:00:00Z"}}',
+    'token-key': '{.credential.token}',
+    'expiry-key': '{.credential.until}',
+  };
+  const expiries = { gcp: { expiry: '1970-01-01T00:00:01Z' }, azure: { 'expires-on': '1' } };
+  for (const [name, expiry] of Object.entries(expiries)) {
+    const { source } = aKubeconfig(t, name, { ...command, ...expiry });
+    t.like(await source(), { authorization: 'Bearer $HOME', expiresAtMs: Date.UTC(2030, 0) });
+    await t.throwsAsync(aKubeconfig(t, name, { 'access-token': 'old', ...expiry }).source(), {
+      message: /log in again$/,
+    });
+  }
+});
+
+test("any provider's tokenFile is sent", async (t) => {
+  const { file } = aKubeconfig(t, 'unused', {});
+  writeFileSync(file, 'abc\n');
+  t.is((await aKubeconfig(t, 'tokenFile', { tokenFile: file }).source()).authorization, 'Bearer abc');
+});

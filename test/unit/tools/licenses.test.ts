@@ -50,10 +50,11 @@ test('the bundles list each documented dependency with its version and license t
   const { devDependencies } = JSON.parse(read('package.json'));
   const [, bundle, dashboard] = read('docs/development/dependencies.md').split(/^## /m);
   for (const [directory, section] of Object.entries({ bundle, dashboard })) {
-    const listed = readNotices(path.join(root, 'build', directory));
     for (const [, name] of section!.matchAll(/^\| `(?!lmdb`)([^`]+)` \|/gm)) {
+      const home = name === 'amaro' ? 'build/sdk-package' : `build/${directory}`;
+      const listed = readNotices(path.join(root, home));
       const found = listed.find((each) => each.name === name && each.version === devDependencies[name]);
-      t.true(found !== undefined && read(`build/${directory}/licenses.txt`).includes(found.text), name);
+      t.true(found !== undefined && read(`${home}/licenses.txt`).includes(found.text), name);
     }
   }
 });
@@ -69,12 +70,12 @@ test('the first start installs every direct dependency that is in a bundle', (t)
   );
 });
 
-test('a package lists the code that its dependencies have inlined or compiled in', (t) => {
+test('a package lists the code that its dependencies have compiled in', (t) => {
   const staged = mkdtempSync(path.join(tmpdir(), 'troupe-licenses-'));
   t.teardown(() => rmSync(staged, { recursive: true }));
   mkdirSync(path.join(staged, 'node_modules/troupe'), { recursive: true });
   const listed = runtimeComponents(root, 'x64', staged);
-  for (const name of ['jsep', '@jsep-plugin/assignment', '@jsep-plugin/regex', 'node-addon-api', 'liblmdb', 'lz4'])
+  for (const name of ['node-addon-api', 'liblmdb', 'lz4'])
     t.regex(listed.find((each) => each.name === name)?.text ?? '', /copyright/i, name);
 });
 
