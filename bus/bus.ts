@@ -33,8 +33,7 @@ export type AskHandler = (ask: Ask) => Promise<unknown>;
 
 /** One reply to a request that was sent to several handlers. */
 export type GatherReply =
-  | { readonly kind: 'answer'; readonly answer: unknown }
-  | { readonly kind: 'refusal'; readonly error: Error };
+  { readonly kind: 'answer'; readonly answer: unknown } | { readonly kind: 'refusal'; readonly error: Error };
 
 /** An overloaded process creates thousands of these to retry its requests, and a stack trace costs more than a retry. */
 class StacklessError extends Error {

@@ -239,5 +239,8 @@ const quoted = ['kubernetes-models', '@kubernetes-models/apimachinery'].map((nam
   npmComponent(root, `node_modules/${name}`),
 );
 writeNotices(root, 'troupe', outdir, [...bundledComponents(root, [metafile, simulator.metafile]), ...quoted]);
-const sdkComponents = bundledComponents(root, [sdk, commonSdk, runner, typeTransformer].map((one) => one.metafile));
+const sdkComponents = bundledComponents(
+  root,
+  [sdk, commonSdk, runner, typeTransformer].map((one) => one.metafile),
+);
 writeNotices(root, 'troupe-sdk', path.join(compiled, 'sdk-package'), sdkComponents);

@@ -8,9 +8,7 @@ import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 
 export type Deletion =
-  | { readonly kind: 'now' }
-  | { readonly kind: 'pending' }
-  | { readonly kind: 'later'; readonly object: KubeObject };
+  { readonly kind: 'now' } | { readonly kind: 'pending' } | { readonly kind: 'later'; readonly object: KubeObject };
 
 const orphanFinalizer = 'orphan';
 const foregroundFinalizer = 'foregroundDeletion';

@@ -69,7 +69,7 @@ class KubeProxy {
   }
 
   async #untilSaid(isMeant: (line: string) => boolean): Promise<void> {
-    for (let last = ''; ; ) {
+    for (let last = ''; ;) {
       const { done, value } = await this.#lines.next();
       if (done) throw new Error(`kube-proxy exited before it loaded the rules: ${last}`);
       if (value.includes('sync failed')) throw new Error(`kube-proxy: ${value}`);

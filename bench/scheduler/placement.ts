@@ -45,7 +45,7 @@ answerParent(async ({ template, nodes, pods, group }: PlacementRun): Promise<Pla
   const hall = await Hall.open(nodes);
   const waiting = Array.from({ length: pods }, (_, i) => unbound(template, i));
   const ours = await cpuOf(async () => {
-    for (let placed = 0; placed < pods; ) placed += await hall.auction(waiting.slice(placed, placed + group));
+    for (let placed = 0; placed < pods;) placed += await hall.auction(waiting.slice(placed, placed + group));
   });
   const scan = new BareScan(nodes);
   const { cpuMillis, memoryBytes } = waiting[0]!.request;

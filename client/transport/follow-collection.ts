@@ -50,7 +50,7 @@ export async function listCollection(
   signal?: AbortSignal,
 ) {
   const items: KubeObject[] = [];
-  for (let next = ''; ; ) {
+  for (let next = ''; ;) {
     const page = await requests.json<List>('GET', `${path}limit=${PAGE_ITEMS}&continue=${encodeURIComponent(next)}`, {
       signal,
     });

@@ -28,7 +28,7 @@ const isInHistory = (stack: string, { metadata }: KubeObject): boolean =>
 async function transform(input: Blob, through: CompressionStream): Promise<Blob> {
   const reader = input.stream().pipeThrough<Uint8Array<ArrayBuffer>>(through).getReader();
   const chunks: Uint8Array<ArrayBuffer>[] = [];
-  for (let size = 0; size <= REVISION_BYTES_MAX; ) {
+  for (let size = 0; size <= REVISION_BYTES_MAX;) {
     const { value } = await reader.read();
     if (!value) return new Blob(chunks);
     chunks.push(value);

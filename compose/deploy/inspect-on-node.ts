@@ -64,7 +64,7 @@ export async function inspectOnNode(
   const listEvents = async () =>
     (await api.list('Event', { fieldSelector: `involvedObject.uid=${pod.metadata.uid}` })).items as Event[];
   try {
-    for (let endMs = deadlineMs; performance.now() < endMs; ) {
+    for (let endMs = deadlineMs; performance.now() < endMs;) {
       const events = await listEvents();
       // The paths are reported before `Created`, but may be stored a moment later.
       await pause(POLL_MS);

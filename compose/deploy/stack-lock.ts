@@ -125,7 +125,7 @@ export class StackLock {
   #renew(): Promise<void> {
     const renew = async () => {
       // A conflict may come from an earlier renewal whose response was lost.
-      for (let lease = this.#lease; lease?.['spec']?.holderIdentity === this.options.holder; ) {
+      for (let lease = this.#lease; lease?.['spec']?.holderIdentity === this.options.holder;) {
         if (await this.#write(lease)) return;
         lease = await this.#api.find('Lease', lockName(this.stack));
       }

@@ -32,7 +32,7 @@ export async function* readTar(source: AsyncIterable<Buffer>): AsyncGenerator<Ta
   const chunks = source[Symbol.asyncIterator]();
   let rest: Buffer = Buffer.alloc(0);
   async function* take(count: number): AsyncGenerator<Buffer> {
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       const next = rest.length > 0 ? rest : ((await chunks.next()).value as Buffer | undefined);
       if (!next) throw new Error('the archive is truncated');
       const piece = next.subarray(0, left);

@@ -30,7 +30,7 @@ export async function* loadAt(
   const isFirst = ({ key }: { readonly key: string }): boolean => seen.size < seen.add(key).size;
   for await (const page of store.load(type)) yield page.filter((one) => one.revision <= revision && isFirst(one));
   const end = (await store.newest([type])).get(type)!.revision;
-  for (let from = revision; from < end; ) {
+  for (let from = revision; from < end;) {
     const past = await store.readPast(type, revision, from, PAGE_ENTRIES_MAX);
     if (past.kind === 'behind' || !past.upTo)
       throw new Error(`the change log of ${type} was trimmed before it was copied: retry under less load`);

@@ -89,7 +89,7 @@ export async function keepHealthPublished(deps: MachineDependencies, signal: Abo
     measure: async () => judgeFleet(fleet(), await queryMemberHealth(fleet(), directory, clock)),
   });
   // The first pause lets the processes start.
-  for (let delayMs = PUBLISH_HEALTH_EVERY_MS; ; ) {
+  for (let delayMs = PUBLISH_HEALTH_EVERY_MS; ;) {
     await sleep(clock, delayMs, signal).catch(() => {});
     if (signal.aborted) return;
     delayMs = await publisher.publish().catch((error: Error) => {

@@ -98,7 +98,7 @@ async function moveOwnNode(change: AddressChange, directory: FleetDirectory, pro
     address !== localControlPlaneNode(fleet)!.address &&
     existsSync(directory.kubeconfig) &&
     readFileSync(directory.kubeconfig, 'utf8').includes(oldServer);
-  for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
+  for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs;) await pause(200);
   return formatMoveInstructions(directory.read(), directory.kubeconfig, isOnSubnet);
 }
 

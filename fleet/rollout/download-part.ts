@@ -26,7 +26,7 @@ export async function downloadPart(part: PackagePart, file: string, source: Part
   ensureDirectory(path.dirname(file), 0o700);
   const partial = partialOf(file);
   const isResumed = existsSync(partial);
-  for (let bytes = storedBytes(file); bytes < part.bytes; )
+  for (let bytes = storedBytes(file); bytes < part.bytes;)
     for await (const chunk of source(bytes)) {
       bytes += chunk.length;
       if (bytes > part.bytes) {

@@ -24,7 +24,7 @@ export class RolloutClient {
 
   /** Resolves with false if the offer has been withdrawn. */
   async report(report: UpgradeReport, signal: AbortSignal): Promise<boolean> {
-    for (const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS); ; ) {
+    for (const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS); ;) {
       let answer = '';
       for await (const chunk of this.#request('report', JSON.stringify(report), backOff, signal))
         answer = `${answer}${chunk.toString()}`.slice(0, 'false'.length);

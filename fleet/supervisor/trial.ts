@@ -15,8 +15,7 @@ const STOP_DEADLINE_MS = 35_000;
 const POLL_MS = 200;
 
 export type TrialOutcome =
-  | { readonly kind: 'passed' }
-  | { readonly kind: 'crashed' | 'timedOut'; readonly reason: string };
+  { readonly kind: 'passed' } | { readonly kind: 'crashed' | 'timedOut'; readonly reason: string };
 
 export interface TrialPlan {
   readonly data: string;

@@ -100,7 +100,7 @@ export class FairSeats {
 
   /** Starts queued requests, round robin across levels, while there is room. */
   #startWaiting(): void {
-    for (let hasStarted = this.#waitingCount > 0; hasStarted; ) {
+    for (let hasStarted = this.#waitingCount > 0; hasStarted;) {
       hasStarted = false;
       for (const level of this.#levels.values()) {
         const next = level.waiting.next();

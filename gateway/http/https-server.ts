@@ -220,7 +220,7 @@ export class HttpsServer {
   async #acceptQueued(): Promise<void> {
     await nextTurn();
     const untilMs = performance.now() + SHORT_TURN_WAIT_MS;
-    for (const countMax = this.#acceptedCount + BACKLOG; this.#acceptedCount < countMax; ) {
+    for (const countMax = this.#acceptedCount + BACKLOG; this.#acceptedCount < countMax;) {
       const [before, beganMs] = [this.#acceptedCount, performance.now()];
       await nextTurn();
       if (before === this.#acceptedCount && (performance.now() - beganMs < SHORT_TURN_MS || beganMs > untilMs)) return;

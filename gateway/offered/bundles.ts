@@ -42,7 +42,7 @@ const gatewayApi: Bundle = {
   // Troupe's GatewayClass is usually the first object that users request.
   async settle(caches, clock) {
     const classes = await caches.of(gatewayClassFeed.type);
-    for (const deadlineMs = clock.monotonic() + CLASS_WITHIN_MS; classes.size === 0 && clock.monotonic() < deadlineMs; )
+    for (const deadlineMs = clock.monotonic() + CLASS_WITHIN_MS; classes.size === 0 && clock.monotonic() < deadlineMs;)
       await sleep(clock, CHECK_INTERVAL_MS);
   },
 };

@@ -24,7 +24,7 @@ export class DownloadWatch {
   async waitForStall(image: string, silenceMs: number, ended: AbortSignal): Promise<number | undefined> {
     const stalls = this.#stalls.get(image) ?? 0;
     const limitMs = silenceMs * 2 ** stalls;
-    for (let [last, quietPolls] = ['', 0]; quietPolls < POLLS_PER_LIMIT; ) {
+    for (let [last, quietPolls] = ['', 0]; quietPolls < POLLS_PER_LIMIT;) {
       await sleep(this.clock, limitMs / POLLS_PER_LIMIT, ended).catch(() => {});
       const downloads = ended.aborted ? '' : await this.#describeDownloads();
       if (ended.aborted) return void this.#stalls.delete(image);

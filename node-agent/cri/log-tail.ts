@@ -18,7 +18,7 @@ async function* recordsBackwards(fd: number): AsyncGenerator<Iterable<readonly [
     const bytes = block.subarray(0, readSync(fd, block, 0, end - start, start));
     const first = start === 0 ? 0 : bytes.indexOf(NEWLINE) + 1;
     yield (function* () {
-      for (let last = bytes.lastIndexOf(NEWLINE) + 1; last > first; ) {
+      for (let last = bytes.lastIndexOf(NEWLINE) + 1; last > first;) {
         const from = last < 2 ? 0 : bytes.lastIndexOf(NEWLINE, last - 2) + 1;
         yield [bytes.subarray(from, last), start + last] as const;
         last = from;

@@ -107,7 +107,7 @@ class MessageWriter {
    */
   #remember(name: string, at: number): void {
     if (name.includes('\\')) return;
-    for (let rest = name; rest !== '' && at <= POINTED_MAX; ) {
+    for (let rest = name; rest !== '' && at <= POINTED_MAX;) {
       if (!this.#offsets.has(rest)) this.#offsets.set(rest, at);
       const labelBytes = rest.split('.', 1)[0]!.length;
       at += labelBytes + 1;

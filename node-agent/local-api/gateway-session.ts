@@ -123,7 +123,7 @@ export class GatewaySession {
     const { clock, link } = this.deps;
     const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
     this.#isRetrying = true;
-    for (let isBack = false; !isBack && this.#waiters.size > 0; ) {
+    for (let isBack = false; !isBack && this.#waiters.size > 0;) {
       if (!link.isConnected()) backOff.reset();
       await sleep(clock, backOff.next());
       isBack = await this.connect().then(

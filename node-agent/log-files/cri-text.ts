@@ -54,7 +54,7 @@ export function joinExtents(a: Extent | undefined, b: Extent): Extent {
 
 /** Yields each line with its newline. */
 export function* linesOf(text: Buffer): Generator<Buffer> {
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const end = text.indexOf(NEWLINE, at) + 1 || text.length;
     yield text.subarray(at, end);
     at = end;

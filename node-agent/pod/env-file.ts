@@ -10,7 +10,7 @@
 export function readEnvFileVariable(text: string, wanted: string): string {
   const lines = text.split(/\r?\n/);
   lines.push(lines.pop()!.replace(/\r$/, ''));
-  for (let next = 0; next < lines.length; ) {
+  for (let next = 0; next < lines.length;) {
     const line = lines[next++]!.replace(/^[ \t]+/, '');
     if (line === '' || line.startsWith('#')) continue;
     const [, name = '', rest = ''] = /^([^=]+)=(.*)$/.exec(line) ?? [];

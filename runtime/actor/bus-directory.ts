@@ -183,7 +183,7 @@ class Attempts {
   }
 
   async retry(error: unknown): Promise<unknown> {
-    for (let failure = error; ; ) {
+    for (let failure = error; ;) {
       await this.#waitOrThrow(failure);
       if (this.isSuperseded?.()) return neverSettle();
       try {

@@ -64,7 +64,7 @@ export const wholes: FieldType<readonly number[]> = {
   read(raw, before = []) {
     if (typeof raw === 'bigint') return [...before, whole.read(raw, undefined)];
     const values = [...before];
-    for (const reader = new WireReader(raw); !reader.isAtEnd; ) values.push(Number(reader.int64()));
+    for (const reader = new WireReader(raw); !reader.isAtEnd;) values.push(Number(reader.int64()));
     return values;
   },
 };

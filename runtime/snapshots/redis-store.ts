@@ -386,7 +386,7 @@ export class RedisStore implements SnapshotStore {
     const wanted = new Set(slots);
     const found: AskRecord[] = [];
     const reader = await this.#links.reader();
-    for (let after = ''; ; ) {
+    for (let after = ''; ;) {
       const bounds = [after, this.#askRetention.toScriptArgument(), ASK_BATCHES_PER_READ];
       const batches = (await reader.read(READ_ASKS, this.#tag(type), bounds)) as [
         Buffer,

@@ -29,7 +29,7 @@ export function selectPage(current: readonly CacheEntry[], query: PageQuery, ear
   const changed = [...earlier.keys()].filter((key) => isInRange(key, query)).sort();
   const [start, end] = rangeOf(current, query);
   const entries: CacheEntry[] = [];
-  for (let at = start, changedAt = 0; at < end || changedAt < changed.length; ) {
+  for (let at = start, changedAt = 0; at < end || changedAt < changed.length;) {
     let entry = at < end ? current[at] : undefined;
     const key = changed[changedAt];
     if (key !== undefined && (!entry || key <= entry.key)) {

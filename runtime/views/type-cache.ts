@@ -346,7 +346,7 @@ export class TypeCache implements ResourceCache {
   async #readSince(revision: number): Promise<readonly ChangeEvent[] | undefined | 'overtaken'> {
     const { revision: upTo, storeGeneration } = this;
     const changes: ChangeEvent[] = [];
-    for (let from = revision; from < upTo; ) {
+    for (let from = revision; from < upTo;) {
       const read = await this.dependencies.store.readLog(this.type, from, logPageEntries);
       if (read.kind === 'behind') return undefined;
       if (read.entries.length === 0) return 'overtaken';

@@ -136,7 +136,7 @@ class TypeLoad {
    * contains a later generation.
    */
   async #followLog(storeGeneration: number): Promise<boolean> {
-    for (let upTo = this.#highest; ; ) {
+    for (let upTo = this.#highest; ;) {
       const read = await this.store.readLog(this.type, this.#revision, logPageEntries);
       if (read.kind === 'behind') return false;
       upTo = Math.max(upTo, read.newest);

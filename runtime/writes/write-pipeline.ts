@@ -30,8 +30,7 @@ import type { ResourceClient } from './resource-client.js';
 import { managersAfterAdmission, withManagers } from './admitted-managers.js';
 
 export type Removal =
-  | { readonly method: 'delete'; readonly message: Delete }
-  | { readonly method: 'evict'; readonly message: Evict };
+  { readonly method: 'delete'; readonly message: Delete } | { readonly method: 'evict'; readonly message: Evict };
 
 export interface PipelineDependencies {
   readonly rules: Rules;

@@ -23,5 +23,4 @@ export interface WebhookAuthorizerRules {
 }
 
 export type AuthorizerRules =
-  | WebhookAuthorizerRules
-  | { readonly type: (typeof builtInAuthorizers)[number]; readonly name: string };
+  WebhookAuthorizerRules | { readonly type: (typeof builtInAuthorizers)[number]; readonly name: string };

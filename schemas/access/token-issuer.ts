@@ -6,8 +6,7 @@ import type { AccessExpression } from './access-expression.js';
 
 /** Either a claim with a prefix, or an expression over all claims. */
 export type ClaimMapping =
-  | { readonly claim: string; readonly prefix: string }
-  | { readonly expression: AccessExpression };
+  { readonly claim: string; readonly prefix: string } | { readonly expression: AccessExpression };
 
 /** A condition that must hold, and the error message if it doesn't. */
 export interface TokenRule {

@@ -104,7 +104,7 @@ const lists = sharedTextCache<readonly ManagedEntry[]>(LISTS_MAX);
 
 function read(text: string): ManagedEntry[] {
   const entries: ManagedEntry[] = [];
-  for (let at = 1; at < text.length; ) {
+  for (let at = 1; at < text.length;) {
     const fields = text.indexOf(FIELDS, at);
     const next = text.indexOf(NEXT_ENTRY, fields);
     const end = next < 0 ? text.length - 1 : next;

@@ -92,7 +92,7 @@ class AddressReader {
   /** The text after an opening parenthesis up to its closing one; undefined if that is missing. */
   #comment(): string | undefined {
     const start = this.#at;
-    for (let depth = 1; this.#at < this.text.length; ) {
+    for (let depth = 1; this.#at < this.text.length;) {
       const character = this.text[this.#at++];
       if (character === '\\') this.#at++;
       else if (character === '(') depth++;

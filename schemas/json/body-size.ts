@@ -22,7 +22,7 @@ export function checkJsonSize(bytes: Uint8Array): Uint8Array {
   // The parser refuses a deeper body with Kubernetes' message.
   for (let at = 0, depth = 0; at < bytes.length && depth <= JSON_DEPTH_MAX; at++) {
     const byte = bytes[at];
-    if (byte === QUOTE) for (at++; at < bytes.length && bytes[at] !== QUOTE; ) at += bytes[at] === BACKSLASH ? 2 : 1;
+    if (byte === QUOTE) for (at++; at < bytes.length && bytes[at] !== QUOTE;) at += bytes[at] === BACKSLASH ? 2 : 1;
     else if (byte === COMMA || byte === OPEN_LIST || (byte === OPEN_OBJECT && bytes[at + 1] !== CLOSE_OBJECT)) count++;
     if (byte === OPEN_LIST || byte === OPEN_OBJECT) depth++;
     else if (byte === CLOSE_LIST || byte === CLOSE_OBJECT) depth--;

@@ -383,9 +383,7 @@ export interface AuctioneerProtocol {
 
 /** `refused`: the pod was not bound, and `why` has the reason. `gone`: the pod no longer exists or is already bound. */
 export type AwardOutcome =
-  | { readonly kind: 'bound' }
-  | { readonly kind: 'gone' }
-  | { readonly kind: 'refused'; readonly why: string };
+  { readonly kind: 'bound' } | { readonly kind: 'gone' } | { readonly kind: 'refused'; readonly why: string };
 
 export interface BidderProtocol {
   /**

@@ -201,7 +201,7 @@ function checkInOrder(
   if (order.length === 0) return;
   const items = patchList.filter((item) => directiveOf(item) !== 'delete');
   let at = 0;
-  for (let position = 0; at < items.length && position < order.length; ) {
+  for (let position = 0; at < items.length && position < order.length;) {
     if (directiveOf(items[at]) !== undefined) at++;
     else if (keyOf(items[at]) === keyOf(order[position++])) at++;
   }

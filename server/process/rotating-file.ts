@@ -74,7 +74,7 @@ export class RotatingFile {
     this.#waiting = [];
     this.#waitingChars = 0;
     this.#next = undefined;
-    for (let at = 0; at < lines.length; ) {
+    for (let at = 0; at < lines.length;) {
       const end = this.#endOfFile(lines, at);
       await this.#append(lines.slice(at, end));
       at = end;

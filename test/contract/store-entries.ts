@@ -85,7 +85,7 @@ export async function pastAt(
   pieces = 2,
 ): Promise<Record<string, string> | undefined> {
   const found: Record<string, string> = {};
-  for (let from = at; ; ) {
+  for (let from = at; ;) {
     const read = await store.readPast(TYPE, at, from, pieces);
     if (read.kind === 'behind') return undefined;
     for (const { key, revision, bytes } of read.states) found[key] ??= bytes ? `${revision} ${text(bytes)}` : 'absent';

@@ -8,7 +8,7 @@ export function freeze(pid: number): void {
   process.kill(pid, 'SIGSTOP');
   const threads = `/proc/${pid}/task`;
   if (!existsSync(threads)) return;
-  for (const end = Date.now() + STOP_MS_MAX; readdirSync(threads).some((thread) => runs(`${threads}/${thread}`)); )
+  for (const end = Date.now() + STOP_MS_MAX; readdirSync(threads).some((thread) => runs(`${threads}/${thread}`));)
     if (Date.now() > end) throw new Error(`process ${pid} runs on after SIGSTOP`);
 }
 

@@ -6,8 +6,7 @@ import { machineSuite, unpackPackage } from '../debian-package.js';
 import type { Progress } from '../../server/process/progress.js';
 
 export type TestServer =
-  | { readonly kind: 'found'; readonly binary: string }
-  | { readonly kind: 'absent'; readonly reason: string };
+  { readonly kind: 'found'; readonly binary: string } | { readonly kind: 'absent'; readonly reason: string };
 
 /** Prefers the installed server, which may be newer than Debian's. */
 export async function ensureServer(

@@ -17,8 +17,7 @@ import { MetricError } from './resource-metric.js';
 
 /** An adapter's response: values in milli-units with the name of the object that each describes, or an error. */
 export type AdapterResponse =
-  | readonly { readonly name: string; readonly milli: number }[]
-  | { readonly reason: string };
+  readonly { readonly name: string; readonly milli: number }[] | { readonly reason: string };
 
 export interface MeasuredTarget extends Measured {
   readonly namespace: string;

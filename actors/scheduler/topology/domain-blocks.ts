@@ -18,7 +18,7 @@ const isBetter = (a: Ranked, b: Ranked): boolean =>
 
 /** Restores the max-heap property from index `at` downwards. */
 function siftDown<T extends Ranked>(heap: T[], at: number): void {
-  for (let i = at; ; ) {
+  for (let i = at; ;) {
     const [left, right] = [2 * i + 1, 2 * i + 2];
     let best = i;
     if (left < heap.length && isBetter(heap[left]!, heap[best]!)) best = left;

@@ -12,7 +12,7 @@ const SKIPPED_TYPES = ['5', 'x', 'g'];
 export function readArchive(packed: Buffer): ReadonlyMap<string, Buffer> {
   const archive = unpack(packed);
   const files = new Map<string, Buffer>();
-  for (let at = 0; archive[at] !== 0; ) {
+  for (let at = 0; archive[at] !== 0;) {
     const { name, type, size } = parseHeader(archive.subarray(at, at + BLOCK));
     const content = archive.subarray(at + BLOCK, at + BLOCK + size);
     at += BLOCK + Math.ceil(size / BLOCK) * BLOCK;

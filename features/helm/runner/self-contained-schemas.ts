@@ -27,7 +27,7 @@ async function checkArchive(archive: Buffer, budget: { bytes: number }, depth: n
   budget.bytes -= tar.length;
   /** The extended headers of the next file, which may hold its name. */
   let extended = '';
-  for (let offset = 0; offset + BLOCK <= tar.length; ) {
+  for (let offset = 0; offset + BLOCK <= tar.length;) {
     const header = tar.toString('latin1', offset, (offset += BLOCK));
     if (header === '\0'.repeat(BLOCK)) continue;
     const [type, digits] = [header[156]!, /^ *([0-7]+)[ \0]*$/.exec(header.slice(124, 136))?.[1]];

@@ -45,7 +45,7 @@ export function compileScanner(selection: LogSelection | undefined): LineScanner
     const records: LogRecord[] = [];
     const meter = new PatternMeter(COST_MAX);
     const find = finderFor?.(bytes);
-    for (let end = 0; end < bytes.length; ) {
+    for (let end = 0; end < bytes.length;) {
       const hit = find ? find(end) : end;
       if (hit < 0) break;
       const start = hit === end ? end : bytes.lastIndexOf(NEWLINE, hit - 1) + 1;

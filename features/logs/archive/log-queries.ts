@@ -77,7 +77,7 @@ export class LogQueries {
     });
     signal.addEventListener('abort', () => wake.resolve());
     try {
-      for (let runs = await searcher.runs(query); !signal.aborted; ) {
+      for (let runs = await searcher.runs(query); !signal.aborted;) {
         for (const run of byAge(runs)) cursors.set(run.id, await sendRun(search, run, cursors.get(run.id) ?? 0));
         if (changed.size === 0 && !signal.aborted) await wake.promise;
         wake = Promise.withResolvers();

@@ -105,7 +105,7 @@ export class BulkEngine implements Engine {
 
   async #sendItems(items: readonly Item[], attempt: Attempt): Promise<Delivered> {
     let total = nothingDelivered;
-    for (let first = 0; first < items.length; ) {
+    for (let first = 0; first < items.length;) {
       let body = '';
       let end = first;
       for (; end < items.length && body.length < REQUEST_LENGTH_MAX; end++) {

@@ -61,7 +61,7 @@ export class SpdyStream {
 
   /** Resolves when more may be written. Rejects with StreamGoneError if the stream is closed. */
   async write(data: Uint8Array): Promise<void> {
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const length = await this.#waitForWindow(Math.min(FRAME_BYTES_MAX, data.length - at));
       await this.carrier.send(dataFrame(this.id, data.subarray(at, at + length), false));
       at += length;

@@ -26,7 +26,7 @@ export class RequestCounts {
   readonly times = new Map<string, RuleTimes>();
 
   record(lines: string): void {
-    for (let at = 0; at < lines.length; ) {
+    for (let at = 0; at < lines.length;) {
       const end = lines.indexOf('\n', at);
       this.#recordLine(lines.slice(at, end));
       at = end + 1;

@@ -102,7 +102,7 @@ async function checkObjects(store: SnapshotStore, unreadable: UnreadableObjects)
 /** Whether the change log, which keeps earlier states for some minutes, has an entry that needs a missing key. */
 async function isInLog(store: SnapshotStore, ring: KeyRing): Promise<boolean> {
   for (const type of await store.types()) {
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const read = await store.readLog(type, from, logPageEntries);
       if (read.kind === 'behind') {
         from = read.oldest - 1;

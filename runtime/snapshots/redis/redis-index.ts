@@ -45,7 +45,7 @@ export class IndexReader {
   /** The next page is read while the caller uses the current one. */
   async *#readAhead(part: StorePart): AsyncIterable<Page> {
     const pages = this.#pages(part);
-    for (let page = await pages.next(); !page.done; ) {
+    for (let page = await pages.next(); !page.done;) {
       const next = pages.next();
       next.catch(() => {}); // The error is thrown when this page is awaited.
       yield page.value;
@@ -55,7 +55,7 @@ export class IndexReader {
 
   async *#pages(part: StorePart): AsyncGenerator<Page, void> {
     // All ranges are read in one round trip, because a busy host takes long for each.
-    for (let ranges = rangesOf(part); ranges.length > 0; ) {
+    for (let ranges = rangesOf(part); ranges.length > 0;) {
       const found = await Promise.all(ranges.map((range) => this.#readRange(range, part)));
       yield* this.#objects(found.flatMap(({ keys }) => keys));
       ranges = found.flatMap(({ rest }) => rest ?? []);
@@ -75,7 +75,7 @@ export class IndexReader {
 
   async *#objects(keys: readonly string[]): AsyncIterable<Page> {
     const { pageEntriesMax, pageBytesMax } = this.limits;
-    for (let from = 0; from < keys.length; ) {
+    for (let from = 0; from < keys.length;) {
       const wanted = keys.slice(from, from + pageEntriesMax);
       const args = [pageBytesMax, ...wanted.flatMap((key) => [bucketKey(key), key])];
       const [read, ...rows] = (await this.link.read(READ_OBJECTS, this.tag, args)) as ObjectsAnswer;

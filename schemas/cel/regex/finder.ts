@@ -34,7 +34,7 @@ export class Finder {
     this.here.clear();
     this.generation++;
     this.addThreads(this.here, this.program.start, start, start === 0 ? OUTSIDE : text.codePointAt(start - 1)!, code);
-    for (let i = start; ; ) {
+    for (let i = start; ;) {
       const after = i + (code > 0xffff ? 2 : 1);
       const next = after < text.length ? text.codePointAt(after)! : OUTSIDE;
       meter.charge(CHARACTER_COST + this.here.at.length * THREAD_COST);

@@ -132,7 +132,7 @@ export class Cursor {
 
   /** Skips whitespace, comments and line breaks. A tab is not allowed before a key. */
   skipToToken(): void {
-    for (let followsComment = false; ; ) {
+    for (let followsComment = false; ;) {
       if (followsComment && this.dialect === 'compose') this.match(BLANKS_WITHOUT_TOKEN);
       while (this.char === ' ' || (this.char === '\t' && (this.brackets > 0 || !this.mayBeKey))) this.at++;
       if (this.char === '#') {

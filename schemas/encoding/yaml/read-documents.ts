@@ -50,7 +50,7 @@ function valuesIn({ text, firstLine }: Part, texts: ReadonlySet<string> | undefi
 /** Parses concatenated JSON values. YAML may follow the first one without a separator. */
 function severalIn({ text, firstLine }: Part, texts: ReadonlySet<string> | undefined): ParsedText[] {
   const values: ParsedText[] = [];
-  for (let at = 0; (at += text.slice(at).search(/\S|$/)) < text.length; ) {
+  for (let at = 0; (at += text.slice(at).search(/\S|$/)) < text.length;) {
     try {
       const { end, ...next } = parseNextValue(text, at);
       values.push(next);

@@ -13,7 +13,7 @@ const DASHES = '-----';
 /** Returns the PEM blocks, stopping at the first unterminated one. */
 export function pemBlocks(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
-  for (let at = text.indexOf(BEGIN); at >= 0; ) {
+  for (let at = text.indexOf(BEGIN); at >= 0;) {
     const typeEnd = text.indexOf(DASHES, at + BEGIN.length);
     const type = text.slice(at + BEGIN.length, typeEnd);
     const end = typeEnd < 0 ? -1 : text.indexOf(`${DASHES}END ${type}${DASHES}`, typeEnd);
@@ -36,7 +36,7 @@ const malformed = () => new Error('asn1: structure error: truncated or malformed
 /** Splits `bytes` into consecutive DER elements, without descending into them. Throws if they are malformed. */
 export function parseDerElements(bytes: Buffer): Element[] {
   const elements: Element[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     let start = at + 2;
     let length = bytes[at + 1] ?? Number.POSITIVE_INFINITY;
     if (length > 0x7f) {

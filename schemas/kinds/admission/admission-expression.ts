@@ -9,8 +9,7 @@ import type { Path } from '../pod/pod-path.js';
 import { VARIABLES, WITH_PARAMS } from './admission-variables.js';
 
 export type Compiled =
-  | { readonly expression: CompiledExpression }
-  | { readonly error: string; readonly isInternal: boolean };
+  { readonly expression: CompiledExpression } | { readonly error: string; readonly isInternal: boolean };
 
 /** Formats a type as Go's messages do: `list(google.protobuf.Timestamp)`. */
 const nameOf = ({ name, of }: CelType): string => (of.length > 0 ? `${name}(${of.map(nameOf).join(', ')})` : name);

@@ -62,7 +62,7 @@ class WallSchedule implements Schedule {
     if (newest === undefined || newest > untilMs) return undefined;
     // Binary search, in which nothing is due after `endMs`. It finds the latest of a million missed times in twenty
     // steps.
-    for (let endMs = untilMs; endMs - newest >= MINUTE_MS; ) {
+    for (let endMs = untilMs; endMs - newest >= MINUTE_MS;) {
       const middleMs: number = Math.floor((newest + endMs) / 2);
       const dueMs = this.next(middleMs, zone);
       if (dueMs !== undefined && dueMs <= untilMs) newest = dueMs;

@@ -48,7 +48,7 @@ export function sharedIndex(a: string, b: string, completions: number): number |
   const readable = (text: string) =>
     parseIntervals(text, completions).filter((interval) => typeof interval !== 'string') as Interval[];
   const [ours, theirs] = [readable(a), readable(b)];
-  for (let i = 0, k = 0; i < ours.length && k < theirs.length; ) {
+  for (let i = 0, k = 0; i < ours.length && k < theirs.length;) {
     const [first, other] = [ours[i]!, theirs[k]!];
     if (first.first <= other.last && other.first <= first.last) return Math.max(first.first, other.first);
     if (first.first <= other.first) i++;

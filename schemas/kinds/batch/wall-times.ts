@@ -30,7 +30,7 @@ export class WallTimes {
   /** Returns the first match after `afterMs`, or undefined if there is none by the end of `untilYear`. */
   next(afterMs: number, untilYear: number): number | undefined {
     const fromMs = Math.floor(afterMs / MINUTE_MS) * MINUTE_MS + MINUTE_MS;
-    for (let dayMs = Math.floor(fromMs / DAY_MS) * DAY_MS; ; ) {
+    for (let dayMs = Math.floor(fromMs / DAY_MS) * DAY_MS; ;) {
       const day = new Date(dayMs);
       const [year, month] = [day.getUTCFullYear(), day.getUTCMonth()];
       if (year > untilYear) return undefined;

@@ -193,7 +193,7 @@ class ContainerNode {
   async #reopen(): Promise<Session | undefined> {
     const { signal } = this.#stopping;
     const backOff = new BackOff(RETRY_MS.first, RETRY_MS.max);
-    for (let last = ''; !signal.aborted; ) {
+    for (let last = ''; !signal.aborted;) {
       try {
         await pause(backOff.next(), undefined, { signal });
         const session = await this.#open();

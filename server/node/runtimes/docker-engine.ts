@@ -18,8 +18,7 @@ import { confirm, isInteractive } from '../../process/prompt.js';
 import { serverEnvironment } from '../../process/server-environment.js';
 
 export type Engine =
-  | { readonly kind: 'answers'; readonly docker: DockerAddress }
-  | { readonly kind: 'absent'; readonly reason: string };
+  { readonly kind: 'answers'; readonly docker: DockerAddress } | { readonly kind: 'absent'; readonly reason: string };
 
 interface InstallOptions {
   /** Install without asking. Without this, nothing is installed in a non-interactive session. */

@@ -22,7 +22,7 @@ export async function shrinkPlan(
     at < smallest.length &&
     ((await attempt(withoutStep(smallest, at))) ||
       (smallest[at]!.action.type === 'create' && (await attempt(withoutStep(smallest, at).map(withEarlierFault)))));
-  for (let before: Plan | undefined; before !== smallest; ) {
+  for (let before: Plan | undefined; before !== smallest;) {
     before = smallest;
     await attempt(smallest.map((step) => ({ ...step, fault: undefined })));
     for (let at = 0; at < smallest.length; at++) while (await remove(at));

@@ -95,7 +95,7 @@ export class Run {
   /** Resolves once nothing changes anymore. `retry` runs at first, and after changes. */
   async settle(retry?: () => Promise<void>): Promise<void> {
     const { world } = this;
-    for (this.#changedMs = world.elapsedMs; world.elapsedMs - this.#changedMs < this.#quietMs; ) {
+    for (this.#changedMs = world.elapsedMs; world.elapsedMs - this.#changedMs < this.#quietMs;) {
       if (world.elapsedMs > RUN_MS_MAX)
         return void this.doubts.push(doubt('unstable', '', 'pods still change after four hours'));
       if (world.elapsedMs - this.#changedMs < 2 * TICK_MS) await retry?.();

@@ -121,7 +121,7 @@ export class RedisServer {
 
   /** Waits until the server accepts commands. An authentication error counts as ready; LOADING does not. */
   async #answers(): Promise<void> {
-    for (const end = Date.now() + deadlineFor(); ; ) {
+    for (const end = Date.now() + deadlineFor(); ;) {
       const probe = new Redis(this.url, {
         protocol: 2,
         lazyConnect: true,

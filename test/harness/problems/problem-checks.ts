@@ -63,7 +63,7 @@ export async function expectQuietRollout(context: FaultContext): Promise<void> {
   await context.kubectl(['create', 'namespace', namespace]);
   const rollout = roll();
   const finished = Promise.allSettled([rollout]);
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const listed = await listProblems(context);
     if (listed.length > 0) throw new Error(`troupe problems listed during a normal rollout: ${JSON.stringify(listed)}`);
     isDone = (await Promise.race([finished, pause(0)])) !== undefined;

@@ -4,8 +4,7 @@ import { spawnSync } from 'node:child_process';
 export type ServerBinary = 'chromium' | 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
 
 export type BinaryLookup =
-  | { readonly binary: string }
-  | { readonly binary: undefined /** For a skipped test. */; readonly why: string };
+  { readonly binary: string } | { readonly binary: undefined /** For a skipped test. */; readonly why: string };
 
 /**
  * Returns the binary, or the reason why there is none. Outside of `npm test` it searches the PATH and Debian's

@@ -228,6 +228,6 @@ test.serial('a rejected upgrade leaks no connection, even if more data follows i
     opened.end('more');
     await once(opened, 'close');
   }
-  for (const end = Date.now() + deadlineFor(5_000); openSockets() > before && Date.now() < end; ) await pause(50);
+  for (const end = Date.now() + deadlineFor(5_000); openSockets() > before && Date.now() < end;) await pause(50);
   t.true(openSockets() <= before, `${openSockets()} sockets are open, up from ${before}`);
 });

@@ -116,7 +116,7 @@ realTest('data buffered for a frozen NATS is bounded, and the client reconnects'
   await waitFor(() => caller.isConnected() && serving.isConnected(), 'both are back');
   // On a busy machine the buffered megabytes may delay a ping and drop the connection again. Some messages may then be
   // lost, but not all.
-  for (const end = Date.now() + deadlineFor(); seen.at(-1) !== 'after' && Date.now() < end; ) {
+  for (const end = Date.now() + deadlineFor(); seen.at(-1) !== 'after' && Date.now() < end;) {
     caller.publish('changes.pods', 'after');
     await settled(caller, serving);
   }

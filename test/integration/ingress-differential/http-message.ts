@@ -34,7 +34,7 @@ export function parseMessage(text: string): Message | undefined {
 
 function joinChunks(text: string): string | undefined {
   let body = '';
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const lineEnd = text.indexOf('\r\n', at);
     if (lineEnd < 0) return undefined;
     const size = Number.parseInt(text.slice(at, lineEnd), 16);

@@ -60,7 +60,7 @@ check(
     const note = (what: string) => lives.push(`${new Date().toISOString()} ${what}`);
     let [kills, isOver] = [0, false];
     const change = async () => {
-      for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs && !isOver; )
+      for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs && !isOver;)
         await Promise.all([changes.make(), pause(1_000)]);
       isOver = true;
       await changes.make(); // An agent that was just killed needs a new certificate to prove that it has recovered.

@@ -130,7 +130,7 @@ class DeviceRun {
 
   /** Users create and delete pods, and `fault` is called from time to time. */
   async #during(ms: number, fault: () => void): Promise<void> {
-    for (const endMs = this.cluster.world.elapsedMs + ms; this.cluster.world.elapsedMs < endMs; ) {
+    for (const endMs = this.cluster.world.elapsedMs + ms; this.cluster.world.elapsedMs < endMs;) {
       void this.#act();
       if (this.#chance.chance(0.25)) fault();
       await this.cluster.sleep(this.#chance.next() * 400);
@@ -204,7 +204,7 @@ class DeviceRun {
     const { world, machines } = this.cluster;
     world.trace.add('calm');
     for (const machine of machines.values()) machine.isCalm = true;
-    for (let [endMs, quietLooks] = [world.elapsedMs + CALM_MAX_MS, 0]; quietLooks < 3; ) {
+    for (let [endMs, quietLooks] = [world.elapsedMs + CALM_MAX_MS, 0]; quietLooks < 3;) {
       await this.cluster.sleep(2_000);
       this.cluster.startAll();
       const problems = [...this.#audit.problems(), ...(await this.cluster.misplaced())];

@@ -164,7 +164,7 @@ export class Outages {
 
   async #resumes(): Promise<boolean> {
     const { world, client } = this.stage;
-    for (const endMs = world.elapsedMs + RESUME_MS; world.elapsedMs < endMs; ) if (await client.write()) return true;
+    for (const endMs = world.elapsedMs + RESUME_MS; world.elapsedMs < endMs;) if (await client.write()) return true;
     return false;
   }
 

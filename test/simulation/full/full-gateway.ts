@@ -62,7 +62,7 @@ export class FullGateway {
       apiPort: 6443,
       serviceAddress: '10.96.0.1',
     });
-    for (let exists = false; !exists; ) {
+    for (let exists = false; !exists;) {
       exists = await ensureObjects(caches, client, objects).then(
         () => true,
         (error: { code?: number }) => {

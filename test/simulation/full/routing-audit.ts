@@ -57,7 +57,7 @@ export async function finishUpgrade(cluster: FullWorld): Promise<void> {
       ),
     );
   const before = instances().sort();
-  for (const untilMs = cluster.world.elapsedMs + 3 * RESHARD_MS; cluster.world.elapsedMs < untilMs; ) {
+  for (const untilMs = cluster.world.elapsedMs + 3 * RESHARD_MS; cluster.world.elapsedMs < untilMs;) {
     await cluster.sleep(20);
     const twice = instances().find((name, i, all) => all.indexOf(name) !== i);
     if (twice) cluster.world.broken('a controller runs in one shard', twice);
@@ -85,7 +85,7 @@ export async function reshardControllers(cluster: FullWorld, chance: SeededRando
   const { counts } = cluster.server.layout!;
   const before = cluster.server.layout!.current.controllerShards;
   counts.set(CONTROLLERS, chance.pick([1, 2, 4, 8].filter((count) => count !== before)));
-  for (const untilMs = cluster.world.elapsedMs + RESHARD_MS; cluster.world.elapsedMs < untilMs; ) {
+  for (const untilMs = cluster.world.elapsedMs + RESHARD_MS; cluster.world.elapsedMs < untilMs;) {
     await cluster.sleep(20);
     const inUse = [...cluster.hosts.values()].flatMap(({ running }) =>
       running?.controllers.slots(REPLICA_SETS).length ? [running.placement.slotsOf(REPLICA_SETS)] : [],

@@ -175,7 +175,7 @@ class FullLifeRun {
     this.world.trace.add(`scene: ${scene}`);
     switch (scene) {
       case 'accidents':
-        for (const untilMs = this.world.elapsedMs + 12_000; this.world.elapsedMs < untilMs; ) {
+        for (const untilMs = this.world.elapsedMs + 12_000; this.world.elapsedMs < untilMs;) {
           await cluster.sleep(chance.next() * 1_500);
           this.#accidents.any();
         }

@@ -42,7 +42,7 @@ async function story(cluster: FullWorld, users: readonly ToyUser[]): Promise<voi
   const running = users.map((user) => user.run(() => isOn));
   await cluster.sleep(3_000);
   faults.isStorm = true;
-  for (const endMs = world.elapsedMs + STORM_MS; world.elapsedMs < endMs; ) await accident(cluster, chance);
+  for (const endMs = world.elapsedMs + STORM_MS; world.elapsedMs < endMs;) await accident(cluster, chance);
   isOn = false;
   faults.end();
   cluster.startAll();

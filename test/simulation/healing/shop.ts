@@ -174,7 +174,7 @@ export class Shop {
   }
 
   async within(ms: number, invariant: string, holds: () => boolean): Promise<void> {
-    for (const endMs = this.world.elapsedMs + ms; !holds() && this.world.elapsedMs < endMs; ) await this.sleep(1_000);
+    for (const endMs = this.world.elapsedMs + ms; !holds() && this.world.elapsedMs < endMs;) await this.sleep(1_000);
     this.check(invariant, holds());
   }
 

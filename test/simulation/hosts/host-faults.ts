@@ -10,17 +10,7 @@ export const BUS = 'bus';
 
 /** The protocol step that a host is in when a fault hits it. */
 export type Phase =
-  | 'renew'
-  | 'look'
-  | 'claim'
-  | 'claimed'
-  | 'sent'
-  | 'committed'
-  | 'told'
-  | 'catch-up'
-  | 'release'
-  | 'raise'
-  | 'idle';
+  'renew' | 'look' | 'claim' | 'claimed' | 'sent' | 'committed' | 'told' | 'catch-up' | 'release' | 'raise' | 'idle';
 
 export type HostFault =
   | 'crash'

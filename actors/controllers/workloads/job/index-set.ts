@@ -42,7 +42,7 @@ export class IndexSet {
   /** Returns the size of the intersection with `other`. */
   intersectionSize(other: IndexSet): number {
     let count = 0;
-    for (let i = 0, k = 0; i < this.intervals.length && k < other.intervals.length; ) {
+    for (let i = 0, k = 0; i < this.intervals.length && k < other.intervals.length;) {
       const [own, two] = [this.intervals[i]!, other.intervals[k]!];
       count += Math.max(0, Math.min(own.last, two.last) - Math.max(own.first, two.first) + 1);
       if (own.last < two.last) i++;

@@ -13,8 +13,7 @@ const FAILURES_MIN = 2;
 
 /** `ready` has the peer's Services that have a ready endpoint. */
 export type Health =
-  | { readonly ready: ReadonlySet<ObjectKey> }
-  | { readonly ready?: undefined; readonly error: string };
+  { readonly ready: ReadonlySet<ObjectKey> } | { readonly ready?: undefined; readonly error: string };
 
 interface Probed {
   readonly gateway: MemberGateway;

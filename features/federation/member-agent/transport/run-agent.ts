@@ -72,7 +72,7 @@ export async function runAgent(options: AgentOptions, signal: AbortSignal): Prom
 /** Each session starts from the saved Works, so one that follows another agent's does not undo its changes. */
 async function runAsHolder(current: () => Membership, api: MemberApi, options: AgentOptions, stopping: AbortSignal) {
   const { clock, random, logger, endpoint } = options;
-  for (let failures = 0; !stopping.aborted; ) {
+  for (let failures = 0; !stopping.aborted;) {
     const claim = new AgentClaim(random.uuid(), api, clock);
     const signal = AbortSignal.any([stopping, claim.lost]);
     const fenced = new HttpMemberApi(endpoint, clock, {

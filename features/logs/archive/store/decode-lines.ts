@@ -48,7 +48,7 @@ function decodeDocker(lines: Buffer): Decoded {
   // A line's CRI header is shorter than its JSON. The margin is for an invalid line.
   if (scratch.length < lines.length + HEADER_BYTES) scratch = Buffer.allocUnsafeSlow(lines.length + HEADER_BYTES);
   let [length, invalidLines, hasPieces] = [0, 0, false];
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const end = lines.indexOf(NEWLINE, at);
     // After a crash, Docker appends to what is left of the last line.
     const start = lines[at] === START[0] ? at : lines.indexOf(START, at);

@@ -38,7 +38,7 @@ function withFile<T>(file: string, flags: string, use: (fd: number) => T): T {
 export function appendWhole(file: string, length: number, bytes: Buffer): void {
   withFile(file, 'a', (fd) => {
     try {
-      for (let at = 0; at < bytes.length; ) at += writeSync(fd, bytes, at);
+      for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at);
     } catch (error) {
       ftruncateSync(fd, length);
       throw error;

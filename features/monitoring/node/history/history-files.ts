@@ -34,7 +34,7 @@ function encodeBlock(records: readonly UsageRecord[]): Buffer {
 }
 
 function* decodeBlocks(bytes: Buffer): Generator<UsageRecord> {
-  for (let at = 0; at + LENGTH_BYTES < bytes.length; ) {
+  for (let at = 0; at + LENGTH_BYTES < bytes.length;) {
     const end = at + LENGTH_BYTES + bytes.readUInt32BE(at);
     let records: UsageRecord[];
     try {

@@ -166,7 +166,7 @@ export const finishedPods: Step = async ({ k, server, progress, note }) => {
     template: { spec: { ...lean, restartPolicy: 'Never', containers } },
   };
   await k.apply({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'many' }, spec });
-  for (let done = 0, changedMs = performance.now(); done < PODS; ) {
+  for (let done = 0, changedMs = performance.now(); done < PODS;) {
     await pause(20_000);
     const { succeeded = 0, failed = 0 } = ((await k.get('job many')) as V1Job).status!;
     assert.equal(failed, 0, 'a pod failed');

@@ -75,7 +75,7 @@ check('KubernetesObjectApi discovers kinds and manages objects, and lists can be
   t.deepEqual((await api.patch({ ...header, data: { size: 'l' } } as V1ConfigMap)).data, { color: 'blue', size: 'l' });
   const core = configOf(place).makeApiClient(CoreV1Api);
   const names: (string | undefined)[] = [];
-  for (let next: string | undefined = ''; next !== undefined; ) {
+  for (let next: string | undefined = ''; next !== undefined;) {
     const page = await core.listNamespacedConfigMap({ namespace, limit: 2, ...(next ? { _continue: next } : {}) });
     names.push(...page.items.map(({ metadata }) => metadata?.name));
     next = page.metadata?._continue;

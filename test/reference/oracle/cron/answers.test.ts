@@ -17,7 +17,7 @@ function answerTo({ zone, afterMs, schedule: text }: Question): string {
   const schedule = parseSchedule(text);
   if (typeof schedule === 'string') return schedule;
   const times: string[] = [];
-  for (let dueMs = schedule.next(afterMs, zone); dueMs !== undefined && times.length < RUNS; ) {
+  for (let dueMs = schedule.next(afterMs, zone); dueMs !== undefined && times.length < RUNS;) {
     times.push(formatTime(dueMs));
     dueMs = schedule.next(dueMs, zone);
   }

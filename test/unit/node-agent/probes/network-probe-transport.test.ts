@@ -11,7 +11,7 @@ test('a connection made before the deadline succeeds, even if the event loop was
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   const connected = transport.tcp('127.0.0.1', port, 20);
-  for (const end = performance.now() + 60; performance.now() < end; );
+  for (const end = performance.now() + 60; performance.now() < end;);
   await t.notThrowsAsync(connected);
   await new Promise((resolve) => server.close(resolve));
 });

@@ -29,7 +29,7 @@ async function injectInOrder(scene: RunScene, names: readonly string[]): Promise
 }
 
 async function storm(scene: RunScene, minutes: number, pairShare: number): Promise<void> {
-  for (const end = Date.now() + minutes * 60_000; Date.now() < end && scene.verdict.count < violationsMax; ) {
+  for (const end = Date.now() + minutes * 60_000; Date.now() < end && scene.verdict.count < violationsMax;) {
     const fault = pickFault(scene.random);
     const faults = scene.random.chance(pairShare) ? [fault, pickFault(scene.random, fault)] : [fault];
     await Promise.all(faults.map((each) => each.act(scene)));

@@ -73,7 +73,7 @@ async function lived(
   for (const [i, wish] of wishes.entries()) {
     const { status } = stage.get(type, 'default', 'db') ?? {};
     stage.store.put(type, { ...wish, metadata: { name: 'db', namespace: 'default', generation: i + 1 }, status });
-    for (let before = -1; before !== stage.store.revision; ) {
+    for (let before = -1; before !== stage.store.revision;) {
       before = stage.store.revision;
       await stage.run(running);
       if (isKilled) {

@@ -25,7 +25,7 @@ function spreadOver(nodesMax: number, seed: number, perCall = 1024): number[] {
       ledger.setNode(nodeFacts(aNode(node, { allocatable: { cpu: '32', memory: '64Gi' } }) as never));
   const request = podRequestOf(aPod('p', { cpu: '100m', memory: '64Mi' }) as never);
   const perNode = new Map<string, number>();
-  for (let left = 10_000, uid = 0; left > 0; ) {
+  for (let left = 10_000, uid = 0; left > 0;) {
     const [first, others] = choosePools(
       pools.all,
       { request, count: Math.min(left, perCall) },

@@ -87,7 +87,7 @@ export class ArchiveStage {
   async readAll(id: string, bytesMax?: number): Promise<{ records: LogRecord[]; gaps: LogGap[]; texts: string[] }> {
     await this.archive.catchUp();
     const [records, gaps] = [[] as LogRecord[], [] as LogGap[]];
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const batch = (await this.archive.read(id, offset, { bytesMax }))!;
       if (batch.next === offset) return { records, gaps, texts: records.map(({ text }) => text) };
       for (const record of batch.records) records.push(record);

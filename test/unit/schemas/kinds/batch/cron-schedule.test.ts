@@ -7,7 +7,7 @@ const ms = (text: string) => Date.parse(text);
 
 function runsAfter(text: string, after: string, zone?: string, count = 3): string[] {
   const times: string[] = [];
-  for (let dueMs = schedule(text).next(ms(after), zone); dueMs !== undefined && times.length < count; ) {
+  for (let dueMs = schedule(text).next(ms(after), zone); dueMs !== undefined && times.length < count;) {
     times.push(formatTime(dueMs));
     dueMs = schedule(text).next(dueMs, zone);
   }

@@ -23,7 +23,7 @@ async function start() {
   const run = () => stage.run(controller);
   /** Runs the controller and makes every pod ready, until nothing changes. */
   const settle = async () => {
-    for (let before = -1; before !== stage.store.revision; ) {
+    for (let before = -1; before !== stage.store.revision;) {
       before = stage.store.revision;
       await run();
       for (const pod of stage.list('pods')) if (!pod.status?.phase) makeReady(stage, pod);
