@@ -69,7 +69,8 @@ export class OtherVersions {
   /** Returns the changes by API version. */
   async changesBetween(before: KubeObject, after: KubeObject): Promise<ReadonlyMap<string, Changes>> {
     const all = new Map<string, Changes>();
-    for (const apiVersion of before === after ? [] : this.others) {
+    if (before === after) return all;
+    for (const apiVersion of this.others) {
       const kind = this.#kindOf(apiVersion);
       const [from, to] = await this.#convert([before, after], kind);
       const changes = changesBetween(from!, to!, valuesOf(kind));

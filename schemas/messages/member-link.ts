@@ -42,6 +42,8 @@ export interface WorkItem {
   readonly jobUid?: string | undefined;
   /** The UID of the hub's namespace that is the Work's object, or that holds it. Earlier hubs recorded only the former. */
   readonly namespaceUid?: string | undefined;
+  /** Identifies the hub, also across a rotation of its CA. Absent in the Works that earlier hubs wrote. */
+  readonly hubUid?: string | undefined;
 }
 
 /** Maps a Work's name to its WorkItem as JSON text, which takes less memory than the parsed form. */

@@ -16,7 +16,7 @@ import { AuditLosses } from './audit-losses.js';
 import { counter, point } from '../../runtime/metrics/prometheus-text.js';
 
 /** Throws an Error that names the file, with one line per problem. */
-export function readPolicy(file: string): AuditPolicy {
+function readPolicy(file: string): AuditPolicy {
   try {
     return parseAuditPolicy(readSettings(readFileSync(file)));
   } catch (error) {

@@ -13,7 +13,7 @@ import { policyPod, type PodSet, type PolicyPod } from '../../../networking/poli
 import { skipItem } from '../../../runtime/process/skipped-items.js';
 import { SetMembers } from './set-members.js';
 
-export const policySpec: ViewSpec<CompiledPolicy> = {
+const policySpec: ViewSpec<CompiledPolicy> = {
   type: 'networkpolicies.networking.k8s.io',
   project(object, key) {
     const policy = compilePolicy(object as NetworkPolicy, setName);

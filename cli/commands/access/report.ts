@@ -40,7 +40,7 @@ export async function fetchAccessReport(client: ClusterClient): Promise<AccessRe
   return mergeReports(items.map((map) => JSON.parse(map['data'][field]) as AccessReport));
 }
 
-export function mergeReports(reports: readonly AccessReport[]): AccessReport {
+function mergeReports(reports: readonly AccessReport[]): AccessReport {
   const rows = new Map<string, ReportedDenial>();
   for (const rejection of reports.flatMap(({ refusals }) => refusals)) {
     const key = JSON.stringify([rejection.who, rejection.what, rejection.why]);
@@ -58,7 +58,7 @@ export function mergeReports(reports: readonly AccessReport[]): AccessReport {
   };
 }
 
-export function formatReport(
+function formatReport(
   enforces: boolean,
   { since, dropped, refusals }: AccessReport,
   options: ConnectOptions,

@@ -116,8 +116,9 @@ export class Hub {
     const own = allWorks.filter((work) => work.sourceUid === source.object.metadata.uid && !work.isTombstone);
     const works = new Map(own.map((work) => [work.member, work]));
     const namespaceUid = namespace ? this.#views.get('namespaces', namespace)?.metadata.uid : undefined;
+    const hubUid = this.#views.get('namespaces', 'kube-system')?.metadata.uid;
     const renderer = this.#rendererOf(source, scope);
-    const state: ObjectState = { source: { ...source, namespaceUid }, scope, renderer, works, allWorks };
+    const state: ObjectState = { source: { ...source, namespaceUid, hubUid }, scope, renderer, works, allWorks };
     this.#sizes.set(id, allWorks.length);
     this.#running.add(id);
     try {

@@ -27,6 +27,7 @@ export function itemTextOf(work: Work): string {
     spec,
     jobUid: spec.runOnce ? textAt('uid') : undefined,
     namespaceUid: textAt(source?.['type'] === 'namespaces' ? 'uid' : 'namespaceUid'),
+    hubUid: textAt('hubUid'),
     ...((hasJobResult(work) || source?.['hasFinished'] === true) && { hasFinished: true }),
   } satisfies WorkItem);
 }

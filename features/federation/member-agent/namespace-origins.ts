@@ -31,7 +31,7 @@ const DATA_KINDS: readonly ObjectKind[] = [
 export interface NamespaceOriginsDependencies {
   readonly api: MemberApi;
   readonly accepted: (name: string) => AcceptedWork | undefined;
-  /** Differs at another hub, which takes over the namespaces as they are. */
+  /** The hash of the hub's CA. Another hub takes over the namespaces as they are. */
   readonly hubId?: string | undefined;
 }
 
@@ -51,35 +51,39 @@ export class NamespaceOrigins {
   constructor(private readonly deps: NamespaceOriginsDependencies) {}
 
   /** Adds the record to a Namespace. */
-  mark(manifest: Manifest, { namespaceUid }: WorkItem): Manifest {
+  mark(manifest: Manifest, item: WorkItem): Manifest {
+    const { namespaceUid } = item;
     if (namespaceUid === undefined || manifest.kind !== 'Namespace') return manifest;
-    const annotations = { ...manifest.metadata.annotations, [ORIGIN_ANNOTATION]: `${this.#prefix}${namespaceUid}` };
+    const record = `${this.#hubIdsOf(item).join('+')}/${namespaceUid}`;
+    const annotations = { ...manifest.metadata.annotations, [ORIGIN_ANNOTATION]: record };
     return { ...manifest, metadata: { ...manifest.metadata, annotations } };
   }
 
   /** Why the manifest must not be applied. Rejects if the member cannot be read. */
-  async findConflict({ kind, metadata }: Manifest, { namespaceUid }: WorkItem): Promise<StatusError | undefined> {
-    if (metadata.namespace) return this.#checkObject(metadata.namespace, namespaceUid);
-    return kind === 'Namespace' && namespaceUid ? this.#checkNamespace(metadata.name, namespaceUid) : undefined;
+  async findConflict({ kind, metadata }: Manifest, item: WorkItem): Promise<StatusError | undefined> {
+    if (metadata.namespace) return this.#checkObject(metadata.namespace, item);
+    return kind === 'Namespace' && item.namespaceUid ? this.#checkNamespace(metadata.name, item) : undefined;
   }
 
   /** Whether a tombstone is from a namespace that the member has not accepted, and must leave its objects alone. */
-  async isForeignTombstone({ metadata }: Manifest, { namespaceUid }: WorkItem): Promise<boolean> {
+  async isForeignTombstone({ metadata }: Manifest, item: WorkItem): Promise<boolean> {
+    const { namespaceUid } = item;
     const namespace = metadata.namespace ?? metadata.name;
     if (namespaceUid === undefined) return false;
-    const recorded = await this.#readRecord(namespace);
+    const recorded = await this.#readRecord(namespace, item);
     return (
       recorded !== undefined && recorded !== namespaceUid && recorded !== this.#liveItemOf(namespace)?.namespaceUid
     );
   }
 
-  get #prefix(): string {
-    return `${this.deps.hubId ?? 'hub'}/`;
+  /** Either identifies the hub: its CA can be rotated, and an older Work lacks its UID. */
+  #hubIdsOf({ hubUid }: WorkItem): string[] {
+    return [this.deps.hubId ?? 'hub', ...(hubUid ? [hubUid] : [])];
   }
 
-  async #checkNamespace(name: string, uid: string): Promise<StatusError | undefined> {
-    const recorded = await this.#readRecord(name);
-    if (recorded === undefined || recorded === uid || this.#workOf(name)?.isRewritten) return undefined;
+  async #checkNamespace(name: string, item: WorkItem): Promise<StatusError | undefined> {
+    const recorded = await this.#readRecord(name, item);
+    if (recorded === undefined || recorded === item.namespaceUid || this.#workOf(name)?.isRewritten) return undefined;
     this.#verified.delete(name);
     const remainder = await this.#findRemainder(name);
     if (remainder === undefined) return undefined;
@@ -92,11 +96,11 @@ export class NamespaceOrigins {
    * Objects wait until the namespace's own Work has renewed the record, so that none is taken for a remainder. That Work
    * may arrive after them, and a deselected member has none.
    */
-  async #checkObject(namespace: string, ownUid: string | undefined): Promise<StatusError | undefined> {
-    const item = this.#liveItemOf(namespace);
-    const uid = item ? item.namespaceUid : ownUid;
+  async #checkObject(namespace: string, own: WorkItem): Promise<StatusError | undefined> {
+    const item = this.#liveItemOf(namespace) ?? own;
+    const uid = item.namespaceUid;
     if (uid === undefined || this.#verified.get(namespace) === uid) return undefined;
-    const recorded = await this.#readRecord(namespace);
+    const recorded = await this.#readRecord(namespace, item);
     if (recorded !== undefined && recorded !== uid)
       return conflict(
         `the member's namespace ${namespace} belongs to another one of that name: see Namespace/${namespace}`,
@@ -116,11 +120,11 @@ export class NamespaceOrigins {
   }
 
   /** The UID of this hub's namespace that the member's was last applied for. */
-  async #readRecord(name: string): Promise<string | undefined> {
+  async #readRecord(name: string, item: WorkItem): Promise<string | undefined> {
     const ref = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
     const found = await this.deps.api.get(ref).catch(unlessOffLimits);
-    const record = found?.metadata.annotations?.[ORIGIN_ANNOTATION];
-    return record?.startsWith(this.#prefix) ? record.slice(this.#prefix.length) : undefined;
+    const [hubIds = '', uid] = found?.metadata.annotations?.[ORIGIN_ANNOTATION]?.split('/') ?? [];
+    return this.#hubIdsOf(item).some((id) => hubIds.split('+').includes(id)) ? uid : undefined;
   }
 
   async #findRemainder(namespace: string): Promise<string | undefined> {

@@ -5,6 +5,7 @@ import type { HelmChart, HelmChartStatus, HelmCondition } from '../../../schemas
 import { keptNote } from '../../../schemas/helm/kept-objects.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import type { Rejection } from './member-rejections.js';
 import { isPending, type Revision } from './release-history.js';
 
 export interface ChartFacts {
@@ -16,8 +17,7 @@ export interface ChartFacts {
   readonly rival: string | undefined;
   /** The keys of the dependencies that are not Ready. */
   readonly awaited: readonly string[];
-  /** An object of the release that a member or site has rejected, with the cause. */
-  readonly rejection?: string | undefined;
+  readonly rejection?: Rejection | undefined;
   readonly nowMs: number;
 }
 
@@ -110,8 +110,13 @@ export const isReady = (chart: HelmChart | undefined): boolean =>
   conditionOf(chart?.status?.conditions, 'Ready')?.status === 'True' &&
   chart?.status?.observedGeneration === chart?.metadata.generation;
 
-export function readinessOfDeployed(message: string, rejection: string | undefined): Parameters<typeof withReady>[1] {
-  return rejection ? ['False', 'PlacementFailed', `${message} ${rejection}`] : ['True', 'Deployed', message];
+export function readinessOfDeployed(
+  message: string,
+  rejection: Rejection | undefined,
+): Parameters<typeof withReady>[1] {
+  if (!rejection) return ['True', 'Deployed', message];
+  const reason = rejection.ready === 'False' ? 'PlacementFailed' : 'PlacementUnknown';
+  return [rejection.ready, reason, `${message} ${rejection.message}`];
 }
 
 export function decideChart(chart: HelmChart, facts: ChartFacts): ChartDecision {

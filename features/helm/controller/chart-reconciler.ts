@@ -20,7 +20,7 @@ import {
 import { delegate, hasFinalizer, setFinalizer, writeStatus } from './chart-requests.js';
 import { deployChart } from './deploy-chart.js';
 import { type HelmSlots, type Purpose, QUEUED_MS } from './helm-slots.js';
-import type { MemberRejections } from './member-rejections.js';
+import type { MemberRejections, Rejection } from './member-rejections.js';
 import { isManagedByChart, newestFirst, ReleaseHistory } from './release-history.js';
 import type { ReleaseLocks } from './release-locks.js';
 import { type SecretFacts, secretsView } from './secrets-view.js';
@@ -32,6 +32,7 @@ export type FindCharts = (index: 'release' | 'secret' | 'target', value: ObjectK
 /** Takes the place of the inputs' hash in the status of a failing uninstallation. */
 const UNINSTALL = 'uninstall';
 const SCHEMA_SKIPPED = "The values were not validated, because the chart's schema may refer to another file or a URL.";
+const UNREAD: Rejection = { ready: 'Unknown', message: "The namespace's Placements could not be read." };
 
 const purposeOf = ({ metadata }: HelmChart): Purpose =>
   metadata.namespace === 'kube-system' ? 'clusterChart' : 'chart';
@@ -125,7 +126,7 @@ export class ChartReconciler {
       const message = `Revision ${result.revision} is deployed.${keptNote(result.keptObjects)}`;
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
       // A failure here must not repeat the deployment. The next reconcile looks again.
-      const rejection = await this.rejections.find(releaseOfChart(chart), client).catch(() => undefined);
+      const rejection = await this.rejections.find(releaseOfChart(chart), client).catch(() => UNREAD);
       const ready = readinessOfDeployed(message, rejection);
       await writeStatus(current, statusWith(current, ready, clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);

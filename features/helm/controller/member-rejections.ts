@@ -7,24 +7,33 @@ import { isRejection, pendingOf } from '../../../schemas/federation/federation-r
 import { type PendingObject, type Placement, PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
 import { keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
 
+/** Why a deployed release is not Ready. */
+export interface Rejection {
+  /** Unknown if no member can answer. */
+  readonly ready: 'False' | 'Unknown';
+  readonly message: string;
+}
+
 interface Rejections {
   readonly namespace: string;
+  readonly ready: Rejection['ready'];
   readonly objects: readonly PendingObject[];
-  /** The Placement's list is full of rejections, so it may omit others. */
+  /** The Placement's list is full of such objects, so it may omit others. */
   readonly isCutOff: boolean;
 }
 
-const TOO_MANY = 'Members reject more objects of the namespace than its Placement lists, which may include these.';
+const TOO_MANY = 'Members lack more objects of the namespace than its Placement lists, which may include these.';
 
 const rejectionsView: ViewSpec<Rejections> = {
   type: PLACEMENT_TYPE,
   project(placement) {
     const pending = pendingOf(placement as Placement);
-    const objects = pending.filter(isRejection);
+    const { objects: all = 0, readyObjects = 0, reachableClusters } = (placement as Placement).status ?? {};
+    const ready = reachableClusters === 0 ? 'Unknown' : 'False';
+    const objects = ready === 'Unknown' ? pending : pending.filter(isRejection);
     if (objects.length === 0) return undefined;
-    const { objects: all = 0, readyObjects = 0 } = (placement as Placement).status ?? {};
     const isCutOff = objects.length === pending.length && all - readyObjects > pending.length;
-    return { namespace: placement.metadata.namespace!, objects, isCutOff };
+    return { namespace: placement.metadata.namespace!, ready, objects, isCutOff };
   },
   indexes: { namespace: ({ namespace }) => [namespace] },
 };
@@ -39,13 +48,15 @@ export class MemberRejections {
   ) {}
 
   /** Describes the first such object. */
-  async find(release: { name: string; namespace: string }, client: ResourceClient): Promise<string | undefined> {
+  async find(release: { name: string; namespace: string }, client: ResourceClient): Promise<Rejection | undefined> {
     const view = await this.#open();
     const placements = [...(view?.by('namespace', release.namespace) ?? [])];
-    for (const { object, message } of placements.flatMap(({ objects }) => objects))
-      if ((await this.#readReleaseOf(object, release.namespace, client)) === release.name)
-        return `${object}: ${message}`;
-    return placements.some(({ isCutOff }) => isCutOff) ? TOO_MANY : undefined;
+    for (const { ready, objects } of placements)
+      for (const { object, message } of objects)
+        if ((await this.#readReleaseOf(object, release.namespace, client)) === release.name)
+          return { ready, message: `${object}: ${message}` };
+    const cutOff = placements.find(({ isCutOff }) => isCutOff);
+    return cutOff && { ready: cutOff.ready, message: TOO_MANY };
   }
 
   async #open(): Promise<View<Rejections> | undefined> {

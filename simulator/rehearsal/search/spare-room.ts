@@ -96,7 +96,8 @@ export class SpareRoom {
   }
 
   #isReplacedAnywhere(workload: Workload): boolean {
-    const [{ state, scopes }, pods] = [this, [...workload.pods.values()]];
+    const { state, scopes } = this;
+    const pods = [...workload.pods.values()];
     const profile = scopes.profileOf(workload);
     const repels = (other: Workload) => other !== workload && selects(scopes.profileOf(other), profile);
     return (

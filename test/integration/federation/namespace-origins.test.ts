@@ -50,6 +50,19 @@ test("a tombstone alone deletes none of the predecessor's objects", async (t) =>
   t.deepEqual(eu.data(), { team: 'ann' });
 });
 
+test('the hub is known by its UID after a rotation of its CA, and another hub takes the objects over', async (t) => {
+  for (const [hubUid, applied] of [
+    ['first', 'False'],
+    ['second', 'True'],
+  ]) {
+    const { eu } = await afterAnn(t);
+    const annotations = { 'troupe.dev/origin': 'old-ca+first/ann' };
+    eu.api.put({ ...namespace, metadata: { ...eu.api.find('Namespace', undefined, 'shop')!.metadata, annotations } });
+    await eu.put(SHOP, namespace, { adopt: true, source: { type: 'namespaces', key: 'shop', uid: 'bob', hubUid } });
+    await t.notThrowsAsync(eu.reported(SHOP, 'Applied', applied));
+  }
+});
+
 test('the same namespace takes its objects over again', async (t) => {
   const { eu } = await afterAnn(t);
   await runFor(eu, 'ann');

@@ -470,7 +470,7 @@ inNamespace(
 );
 
 inNamespace(
-  'a HelmChart is not Ready while a member rejects one of its objects',
+  'a HelmChart is not Ready while a member rejects one of its objects, or while none is reachable',
   async (t, ns) => {
     const member = await startTroupe(undefined);
     t.teardown(() => removeTroupe(member));
@@ -490,6 +490,8 @@ inNamespace(
     await inMember.ok('delete quota none');
     await ns.reaches(chart, 'Deployed');
     t.deepEqual(await new HelmNamespace(troupe!.kubeconfig, 'shop').history('app'), ['deployed']);
+    await troupe!.kubectl.ok('annotate clusterprofile eu -n troupe-federation troupe.dev/fenced=true');
+    t.regex((await ns.reaches(chart, 'PlacementUnknown')).message, /ConfigMap\/app-map: /);
   },
   'cluster-admin',
 );

@@ -19,6 +19,8 @@ import { readRetained } from './release-retained.js';
 export interface Source extends ObjectAddress {
   /** Lets a member tell the object's namespace from an earlier or later one of the same name. */
   readonly namespaceUid?: string | undefined;
+  /** The UID of the hub's `kube-system`. */
+  readonly hubUid?: string | undefined;
   readonly id: string;
   readonly kind: KindDefinition;
   readonly object: KubeObject;

@@ -20,7 +20,11 @@ import { referencesIn } from './references.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
 export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> &
-  Pick<WorkItem, 'countPaths' | 'labels'> & { readonly namespaceUid?: string; readonly hasFinished?: boolean };
+  Pick<WorkItem, 'countPaths' | 'labels'> & {
+    readonly namespaceUid?: string;
+    readonly hubUid?: string;
+    readonly hasFinished?: boolean;
+  };
 
 export interface WorkItem {
   readonly key: ObjectKey;

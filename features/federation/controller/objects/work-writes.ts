@@ -42,7 +42,11 @@ function isShared(id: string): boolean {
   return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
 }
 
-function specOf({ id, type, key, kind, object, namespaceUid }: Source, rendered: Rendered, target: Target): WorkSpec {
+function specOf(
+  { id, type, key, kind, object, namespaceUid, hubUid }: Source,
+  rendered: Rendered,
+  target: Target,
+): WorkSpec {
   const { manifest, revision } = rendered;
   const { replicas, memberOwnsReplicas, labels } = target;
   const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
@@ -52,6 +56,7 @@ function specOf({ id, type, key, kind, object, namespaceUid }: Source, rendered:
     uid: object.metadata.uid,
     revision,
     ...(namespaceUid && { namespaceUid }),
+    ...(hubUid && { hubUid }),
     ...(type === 'jobs.batch' && target.isSingleton && finishOf(object as Job) && { hasFinished: true }),
     ...(countPaths && { countPaths }),
     ...(labels && { labels: { ...labels } }),

@@ -56,11 +56,13 @@ export const scenario: EdgeScenario = {
       await create(hub, { ...site, spec: { heartbeatSeconds: 5 } });
       const tokenFor = async (site: string) =>
         parseJoinToken(await mustRunOn(hub, 'machines', 'token', '--site', site));
+      const canaryToken = await tokenFor('canary');
+      const shopToken = await tokenFor('shop');
       await Promise.all([
         loadTestImage([canary]),
         mustRunOn(plain, 'join', direct, ...simulated),
-        mustRunOn(canary, 'join', await tokenFor('canary')),
-        mustRunOn(offline, 'join', await tokenFor('shop'), ...simulated),
+        mustRunOn(canary, 'join', canaryToken),
+        mustRunOn(offline, 'join', shopToken, ...simulated),
       ]);
     });
     cutPower(offline);

@@ -45,7 +45,18 @@ const later = NOW_MS + 2_000;
 const cases: readonly (readonly [string, HelmChart, Partial<ChartFacts>, string])[] = [
   ['a new HelmChart', chartOf(), {}, 'deploy'],
   ['unchanged inputs', applied, { revisions: history('deployed') }, 'Deployed'],
-  ['an object that a member rejects', applied, { revisions: history('deployed'), rejection: 'no' }, 'PlacementFailed'],
+  [
+    'an object that a member rejects',
+    applied,
+    { revisions: history('deployed'), rejection: { ready: 'False', message: 'no' } },
+    'PlacementFailed',
+  ],
+  [
+    'no reachable member',
+    applied,
+    { revisions: history('deployed'), rejection: { ready: 'Unknown', message: 'no' } },
+    'PlacementUnknown',
+  ],
   ['changed inputs', applied, { revisions: history('deployed'), inputs: 'next' }, 'deploy'],
   ['a release that was uninstalled by hand', applied, {}, 'deploy'],
   ['a release that was rolled back', applied, { revisions: history('superseded', '!deployed') }, 'Deployed'],
