@@ -1,7 +1,7 @@
 # One image with Troupe, nats-server and redis-server. Build it from the root of a checkout:
 #     docker build -f deploy/compose/Dockerfile -t troupe:local .
 FROM debian:bookworm-slim AS built
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates nodejs npm
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libatomic1 nodejs npm
 WORKDIR /opt/troupe
 COPY . .
 # Installs the locked dependencies, including Node 26, then compiles and bundles.
@@ -9,7 +9,7 @@ RUN node cli/bootstrap.cjs build
 
 FROM debian:bookworm-slim
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends ca-certificates nodejs nats-server redis-server \
+  && apt-get install -y --no-install-recommends ca-certificates libatomic1 nodejs nats-server redis-server \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=built /opt/troupe /opt/troupe
 

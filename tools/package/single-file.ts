@@ -1,4 +1,4 @@
-/** Builds Troupe as a single executable file, which needs only a shell, tar and gzip. */
+/** Builds Troupe as a single executable file, which needs only a shell, tar, gzip and libatomic. */
 import { type Source, stageRuntimeFiles } from './runtime-files.js';
 import { makeScriptArchive } from './script-archive.js';
 

@@ -18,8 +18,8 @@ import { cachedDirectory, debianRoot } from './debian-root.js';
 
 const run = promisify(execFile);
 
-/** With the essential packages, these are what Debian's slim image has of the programs that the node uses. */
-const SLIM = ['apt', 'mount', 'login', 'bsdutils', 'ncurses-base'];
+/** With the essential packages, these are what Debian's slim image has of the programs that the node uses. Node's image adds libatomic. */
+const SLIM = ['apt', 'libatomic1', 'mount', 'login', 'bsdutils', 'ncurses-base'];
 
 const PACKAGES = [...NODE_PACKAGES, ...SERVER_PACKAGES];
 

@@ -8,7 +8,7 @@ import { unpackPackage } from '../../../../tools/debian-package.js';
 import { cachedDirectory, debianRoot } from '../../../harness/platforms/debian-root.js';
 import { type BareDebian, SUITE } from './bare-debian.js';
 
-const PACKAGES = ['dnf', 'rpm', 'createrepo-c', 'rpmlint', 'systemd-sysv', 'passwd', 'iproute2'];
+const PACKAGES = ['dnf', 'rpm', 'createrepo-c', 'rpmlint', 'systemd-sysv', 'passwd', 'iproute2', 'libatomic1'];
 const VALKEY_PROGRAMS = ['valkey-server', 'valkey-cli', 'valkey-check-rdb'];
 
 export const fedoraRoot = (progress: Progress): Promise<string> =>

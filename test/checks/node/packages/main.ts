@@ -36,12 +36,15 @@ const dockerRoot = (): Promise<string> =>
 /** How each package is installed, and which scripts test it. */
 const ways: Readonly<Record<string, Way>> = {
   file: {
-    install: (machine) => installAsDocumented(machine, `troupe-*-${own.debian}`, 'Single file'),
+    async install(machine) {
+      await machine.installs(['libatomic1']);
+      await installAsDocumented(machine, `troupe-*-${own.debian}`, 'Single file');
+    },
     steps: [['main-job.sh']],
   },
   deb: {
     async install(machine) {
-      await machine.installs(['iproute2', 'nftables']); // The package's dependencies.
+      await machine.installs(['iproute2', 'libatomic1', 'nftables']); // The package's dependencies.
       // The machine has no network from which to fetch recommended packages.
       await machine.types('echo \'APT::Install-Recommends "false";\' > /etc/apt/apt.conf.d/no-recommends');
       await installAsDocumented(machine, `*_${own.debian}.deb`, 'Debian package');
