@@ -5,10 +5,10 @@ import type { FindLogins } from '../../../node-agent/containers/node-logins.js';
 import { pullWithAnyAuth } from '../../../node-agent/pod/pull-attempts.js';
 import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 
-/** The version is that of the Node.js packages for Linux. */
-export const BASE_IMAGE = 'node:26.15.1-bookworm-slim';
+/** The version is that of the Node.js packages for Linux. Change it with the digest, which alone selects what is pulled. */
+export const BASE_IMAGE = 'node:26.13.0-bookworm-slim';
 /** The digest of the tag's multi-architecture index, from `repos/node/remote` in the repository docker-library/repo-info. */
-export const BASE_IMAGE_DIGEST = 'sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6';
+export const BASE_IMAGE_DIGEST = 'sha256:add5c17c14752c54d2f3d519ec46a3815684d41c33f198bcb09fb998f7dcbf68';
 
 export interface BaseImageSource {
   /** A repository that replaces Docker Hub's. */
