@@ -1,9 +1,13 @@
 /** Opens the initial connection to NATS: authentication, TLS, and the error messages for a failed attempt. */
-import type { Socket } from 'node:net';
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import type { Authenticator, ConnectionOptions, NatsConnection, ReconnectToServerHandler } from '@nats-io/nats-core';
-import { credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } from '@nats-io/transport-node';
-import { trustMachineCas } from '../dial/client-tls.js';
+import {
+  type Authenticator,
+  type ConnectionOptions,
+  credsAuthenticator,
+  type NatsConnection,
+  nkeyAuthenticator,
+  type ReconnectToServerHandler,
+  tokenAuthenticator,
+} from '@nats-io/nats-core';
 import type { BusRandom } from '../ports.js';
 import { connect } from './dialing-transport.js';
 import type { ProxyVariables } from '../dial/proxy.js';
@@ -85,13 +89,12 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   const isWebSocket = servers.some((server) => server.isWebSocket);
   if (isWebSocket && !servers.every((server) => server.isWebSocket))
     throw new BusUnusableError(`the NATS URLs for ${where} mix wss:// with other schemes: use one kind`, false);
-  if (secure && !options.tls?.ca) trustMachineCas();
   const agentOptions = options.reconnectPolicy?.clientOptions(options.connectTimeoutMs);
   const nats = await connect({
     servers: servers.map(({ address }) => address),
     name: options.name,
     ...authOptions(credentials),
-    ...(secure && !isWebSocket ? { tls: withServerIdentityCheck(options.tls) } : {}),
+    ...(secure && !isWebSocket ? { tls: options.tls ?? {} } : {}),
     // A list of several servers is assumed to be complete. The addresses that servers advertise may be unreachable,
     // such as those of Docker's interfaces.
     ignoreClusterUpdates: servers.length > 1,
@@ -138,26 +141,6 @@ function followServers(nats: NatsConnection, followed: FollowedServers): void {
   };
   update();
   void nats.closed().then(followed.listen(update));
-}
-
-interface TlsConnection {
-  readonly servername?: string;
-  readonly socket?: Socket;
-}
-
-/**
- * Verifies the server's certificate against its IP address if the URL has no host name. The NATS client passes no host
- * to Node in that case, and Node would check for `localhost` instead.
- */
-function withServerIdentityCheck(tls: BusTls = {}): BusTls {
-  const ours = {
-    ...tls,
-    checkServerIdentity(this: TlsConnection, host: string, certificate: PeerCertificate) {
-      const address = this.servername ? undefined : this.socket?.remoteAddress;
-      return checkServerIdentity(address ?? host, certificate);
-    },
-  };
-  return ours;
 }
 
 /** Throws BusUnusableError if the text is not a NATS URL. */

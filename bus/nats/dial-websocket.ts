@@ -30,7 +30,7 @@ export async function dialWebSocket(target: Endpoint, options: DialOptions): Pro
   }
 }
 
-/** Never emits `error`, because the NATS client removes all listeners when it abandons a connection. */
+/** Never emits `error`: any failure closes it. */
 class WebSocketStream extends Duplex {
   constructor(
     private readonly webSocket: WebSocket,

@@ -1,47 +1,132 @@
 /**
- * The NATS client's transport, with a way to replace its TCP connection. The client has one transport type for the
- * whole process, so each connection's options decide.
+ * The NATS client's transport, on Troupe's dialer. The client's own transport for Node.js can neither use a proxy nor be
+ * extended.
  */
-import type { Socket } from 'node:net';
+import { lookup } from 'node:dns/promises';
 import type { Duplex } from 'node:stream';
+import { type ConnectionOptions as TlsOptions, TLSSocket } from 'node:tls';
 import {
+  checkOptions,
+  type ConnectionOptions,
   type NatsConnection,
   NatsConnectionImpl,
-  type ServerInfo,
+  QueuedIteratorImpl,
+  type Server,
   setTransportFactory,
+  type Transport,
 } from '@nats-io/nats-core/internal';
-import type { NodeConnectionOptions } from '@nats-io/transport-node';
-import { NodeTransport, nodeResolveHost } from '@nats-io/transport-node/lib/node_transport.js';
+import { startTls } from '../dial/dial.js';
+import { dialTcp } from '../dial/dial-tcp.js';
 import type { Endpoint } from '../dial/proxy.js';
+import { readGreeting } from './greeting.js';
 
-interface DialingOptions extends NodeConnectionOptions {
-  /** Returns an encrypted stream. It must give up when `signal` aborts. */
+interface DialingOptions extends ConnectionOptions {
+  /** Replaces TCP and TLS. Returns an encrypted stream, and must give up when `signal` aborts. */
   readonly dial?: (server: Endpoint, signal: AbortSignal) => Promise<Duplex>;
 }
 
 export function connect(options: DialingOptions): Promise<NatsConnection> {
-  setTransportFactory({ factory: () => new DialingTransport(), dnsResolveFn: nodeResolveHost });
+  setTransportFactory({ factory: () => new DialingTransport(), dnsResolveFn: addressesOf });
   return NatsConnectionImpl.connect(options);
 }
 
-class DialingTransport extends NodeTransport {
-  declare options: DialingOptions;
-  readonly #abandoned = new AbortController();
+async function addressesOf(hostname: string): Promise<string[]> {
+  return (await lookup(hostname, { all: true })).map(({ address }) => address);
+}
 
-  override dial(server: Endpoint): Promise<Socket> {
-    const { dial } = this.options;
-    return dial ? (dial(server, this.#abandoned.signal) as Promise<Socket>) : super.dial(server);
+function dialServer(server: Server, { dial, timeout }: DialingOptions, signal: AbortSignal): Promise<Duplex> {
+  if (dial) return dial(server, signal);
+  return dialTcp(server, { signal, tcpTimeoutMs: timeout }).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === 'ECONNREFUSED' ? new Error('connection refused', { cause: error }) : error;
+  });
+}
+
+/** Serves one attempt. The client makes a new one for each. */
+class DialingTransport implements Transport {
+  /** The server's monitoring shows these two. */
+  readonly lang = 'nats.js';
+  readonly version = '3';
+  /** connection.ts counts its bytes, and destroys it if the server is frozen. */
+  socket: Duplex | undefined;
+  closeError?: Error;
+  /** Makes the client ignore the addresses in the greeting, which anyone on the path could have changed. */
+  tlsUpgraded = false;
+  #isConnected = false;
+  readonly #closing = new AbortController();
+  readonly #closed = Promise.withResolvers<Error | undefined>();
+  readonly #received = new QueuedIteratorImpl<Uint8Array>();
+
+  get isClosed(): boolean {
+    return this.#closing.signal.aborted;
   }
 
-  override async peekInfo(): Promise<ServerInfo> {
-    const info = await super.peekInfo();
-    return this.options.dial ? { ...info, tls_required: false, tls_available: false } : info;
+  /** The client calls `close` after a failure or its timeout, which closes the socket. */
+  async connect(server: Server, options: DialingOptions): Promise<void> {
+    const { signal } = this.#closing;
+    let socket = this.#adopt(await dialServer(server, options, signal));
+    const { info, line, rest } = await readGreeting(socket, signal);
+    checkOptions(info, options);
+    this.tlsUpgraded = !options.dial && Boolean(info.tls_required || info.tls_available);
+    if (this.tlsUpgraded) {
+      const name = (server.tlsName || server.hostname).replace(/\.$/, '');
+      socket = this.#adopt(await startTls(socket, name, (options.tls ?? {}) as TlsOptions, signal));
+    }
+    // Unencrypted bytes must not pass for messages of the encrypted connection.
+    this.#received.push(this.tlsUpgraded ? line : Buffer.concat([line, rest]));
+    this.#isConnected = true;
+    socket.on('data', (chunk: Buffer) => this.#received.push(chunk));
+    socket.on('close', () => this.#end(socket.errored ?? undefined));
+    socket.resume();
   }
 
-  /** The base class leaves the socket of an attempt that has timed out open. */
-  override close(error?: Error): Promise<void> {
-    this.#abandoned.abort();
-    if (!this.connected) (this.socket as Socket | undefined)?.destroy();
-    return super.close(error);
+  [Symbol.asyncIterator](): AsyncIterableIterator<Uint8Array> {
+    return this.#received.iterate();
+  }
+
+  isEncrypted(): boolean {
+    return this.socket instanceof TLSSocket;
+  }
+
+  send(frame: Uint8Array): void {
+    if (this.socket?.writable) this.socket.write(frame);
+  }
+
+  /** Without an error, it first waits for what has been sent. */
+  async close(error?: Error): Promise<void> {
+    const { socket } = this;
+    if (!error && this.#isConnected && socket?.writable)
+      await new Promise((resolve) => socket.write(Buffer.alloc(0), resolve));
+    this.#end(error);
+  }
+
+  disconnect(): void {
+    this.#end();
+  }
+
+  discard(): void {
+    this.#end();
+  }
+
+  /** Never resolves if `connect` has failed. */
+  closed(): Promise<Error | undefined> {
+    return this.#closed.promise;
+  }
+
+  /** Throws if the attempt was abandoned while the socket opened. */
+  #adopt(socket: Duplex): Duplex {
+    this.socket = socket;
+    if (!this.isClosed) return socket;
+    socket.destroy();
+    throw new Error('the connection was closed');
+  }
+
+  #end(error?: Error): void {
+    if (this.isClosed) return;
+    if (error) this.closeError = error;
+    this.#closing.abort();
+    this.socket?.destroy();
+    this.socket = undefined;
+    this.#received.stop();
+    if (this.#isConnected) this.#closed.resolve(error);
   }
 }
