@@ -31,24 +31,38 @@ function bindsOf(workload: Manifest | KubeObject): Map<string, string> {
   return binds;
 }
 
-/** This machine is taken for the node if it has the source that has replaced the earlier one. */
-function findMovedSources(earlier: Manifest, live: KubeObject, exists: Exists): string[] {
-  const current = bindsOf(live);
-  return [...bindsOf(earlier)].flatMap(([target, source]) => {
-    const successor = current.get(target);
-    return successor !== undefined && exists(successor) === true && exists(source) === false ? source : [];
+interface ChangedBind {
+  readonly workload: string;
+  /** The source that the rollback mounts. */
+  readonly earlier: string;
+  readonly current: string;
+}
+
+function findChangedBinds(restored: Manifest, live: KubeObject): ChangedBind[] {
+  const sources = bindsOf(live);
+  return [...bindsOf(restored)].flatMap(([target, earlier]) => {
+    const current = sources.get(target) ?? earlier;
+    return current === earlier ? [] : { workload: restored.metadata.name, earlier, current };
   });
 }
 
-/** Throws StackError. */
+/** Throws StackError if an earlier source is gone. Returns a warning for each one that cannot be checked from here. */
 export function checkEarlierBinds(
   stack: string,
   { restored }: Pick<RollbackPlan, 'restored'>,
   exists: Exists = existsHere,
-): void {
-  const losses = restored.flatMap(({ object, live }) => {
-    const sources = live && isWorkload(object) ? findMovedSources(object, live, exists) : [];
-    return sources.map((source) => `${object.metadata.name} would mount ${source}, which no longer exists: ${FIX}`);
-  });
+): string[] {
+  const binds = restored.flatMap(({ object, live }) =>
+    live && isWorkload(object) ? findChangedBinds(object, live) : [],
+  );
+  // This machine is taken for the node if it has the current source.
+  const existsOnNode = ({ earlier, current }: ChangedBind) => (exists(current) === true ? exists(earlier) : undefined);
+  const losses = binds
+    .filter((bind) => existsOnNode(bind) === false)
+    .map(({ workload, earlier }) => `${workload} would mount ${earlier}, which no longer exists: ${FIX}`);
   if (losses.length > 0) throw new StackError(`cannot roll back stack ${stack} and keep its data`, losses);
+  return binds.filter((bind) => existsOnNode(bind) === undefined).map(describeUnchecked);
 }
+
+const describeUnchecked = ({ workload, earlier, current }: ChangedBind): string =>
+  `${workload} would mount ${earlier} instead of ${current}. Check that the node still has it, or it starts empty`;

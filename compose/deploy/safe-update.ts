@@ -146,7 +146,7 @@ async function revert(
   for (const name of shown) reporter.progress(`${name}: rolling back`);
   try {
     const plan = planRollback(stack, store.history, await api.listAll(STACK_KINDS), names);
-    checkEarlierBinds(stack, plan);
+    for (const warning of checkEarlierBinds(stack, plan)) reporter.warn(warning);
     // The empty revision keeps `deploy || rollback` from also undoing the deployment before.
     const marker = plan.history[0]?.number === revision.number ? [] : [{ ...revision, changes: [], unproven: [] }];
     const timeoutMs = Math.max(run.timeoutMs, REVERT_MS_MIN);

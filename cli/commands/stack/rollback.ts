@@ -52,7 +52,7 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
         );
       }
       if (plan.tied.length > 0) reporter.warn(tiedText(plan.tied));
-      checkEarlierBinds(stack, plan);
+      for (const warning of checkEarlierBinds(stack, plan)) reporter.warn(warning);
       await askAboutData(plan, flags);
       if (flags.dryRun) {
         await checkRollback(api, plan);
