@@ -2,11 +2,11 @@
  * The NATS client's transport, on Troupe's dialer. The client's own transport for Node.js can neither use a proxy nor be
  * extended.
  */
-import { lookup } from 'node:dns/promises';
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions as TlsOptions, TLSSocket } from 'node:tls';
 import {
   checkOptions,
+  ConnectionError,
   type ConnectionOptions,
   type NatsConnection,
   NatsConnectionImpl,
@@ -19,25 +19,26 @@ import { startTls } from '../dial/dial.js';
 import { dialTcp } from '../dial/dial-tcp.js';
 import type { Endpoint } from '../dial/proxy.js';
 import { readGreeting } from './greeting.js';
+import { HostAddresses } from './host-addresses.js';
 
 interface DialingOptions extends ConnectionOptions {
   /** Replaces TCP and TLS. Returns an encrypted stream, and must give up when `signal` aborts. */
   readonly dial?: (server: Endpoint, signal: AbortSignal) => Promise<Duplex>;
 }
 
-export function connect(options: DialingOptions): Promise<NatsConnection> {
-  setTransportFactory({ factory: () => new DialingTransport(), dnsResolveFn: addressesOf });
-  return NatsConnectionImpl.connect(options);
-}
+/** Outlives a connection, so that a start that is retried has the answer that came too late for its first attempt. */
+const addresses = new HostAddresses();
 
-async function addressesOf(hostname: string): Promise<string[]> {
-  return (await lookup(hostname, { all: true })).map(({ address }) => address);
+export function connect(options: DialingOptions): Promise<NatsConnection> {
+  setTransportFactory({ factory: () => new DialingTransport(), dnsResolveFn: (name) => addresses.resolve(name) });
+  return NatsConnectionImpl.connect(options);
 }
 
 function dialServer(server: Server, { dial, timeout }: DialingOptions, signal: AbortSignal): Promise<Duplex> {
   if (dial) return dial(server, signal);
   return dialTcp(server, { signal, tcpTimeoutMs: timeout }).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === 'ECONNREFUSED' ? new Error('connection refused', { cause: error }) : error;
+    // The client then prefers the error of another address of the same name.
+    throw error.code === 'ECONNREFUSED' ? new ConnectionError('connection refused', { cause: error }) : error;
   });
 }
 
@@ -49,8 +50,8 @@ class DialingTransport implements Transport {
   /** connection.ts counts its bytes, and destroys it if the server is frozen. */
   socket: Duplex | undefined;
   closeError?: Error;
-  /** Makes the client ignore the addresses in the greeting, which anyone on the path could have changed. */
-  tlsUpgraded = false;
+  /** The client sets this if the server does not respond. */
+  stale = false;
   #isConnected = false;
   readonly #closing = new AbortController();
   readonly #closed = Promise.withResolvers<Error | undefined>();
@@ -66,13 +67,13 @@ class DialingTransport implements Transport {
     let socket = this.#adopt(await dialServer(server, options, signal));
     const { info, line, rest } = await readGreeting(socket, signal);
     checkOptions(info, options);
-    this.tlsUpgraded = !options.dial && Boolean(info.tls_required || info.tls_available);
-    if (this.tlsUpgraded) {
+    const startsTls = !options.dial && Boolean(info.tls_required || info.tls_available);
+    if (startsTls) {
       const name = (server.tlsName || server.hostname).replace(/\.$/, '');
       socket = this.#adopt(await startTls(socket, name, (options.tls ?? {}) as TlsOptions, signal));
     }
-    // Unencrypted bytes must not pass for messages of the encrypted connection.
-    this.#received.push(this.tlsUpgraded ? line : Buffer.concat([line, rest]));
+    // Only the greeting names the other servers, whose certificates are verified too. Other unencrypted bytes are dropped.
+    this.#received.push(startsTls ? line : Buffer.concat([line, rest]));
     this.#isConnected = true;
     socket.on('data', (chunk: Buffer) => this.#received.push(chunk));
     socket.on('close', () => this.#end(socket.errored ?? undefined));
@@ -94,7 +95,7 @@ class DialingTransport implements Transport {
   /** Without an error, it first waits for what has been sent. */
   async close(error?: Error): Promise<void> {
     const { socket } = this;
-    if (!error && this.#isConnected && socket?.writable)
+    if (!error && !this.stale && this.#isConnected && socket?.writable)
       await new Promise((resolve) => socket.write(Buffer.alloc(0), resolve));
     this.#end(error);
   }

@@ -1,10 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:net';
+import { createConnection, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { NoResponderError } from '../../../bus/bus.js';
 import { BusUnusableError } from '../../../bus/nats/connect.js';
+import { readGreeting } from '../../../bus/nats/greeting.js';
 import type { NatsBus } from '../../../bus/nats-bus.js';
 import { Certificates } from '../../../gateway/access/certificates.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
@@ -67,7 +68,7 @@ realTest('a tls:// URL fails for a server without TLS', async (t) => {
 });
 
 /** Starts a NATS server with a certificate for these names and addresses. */
-async function secured(t: ExecutionContext, dnsNames: readonly string[], addresses: readonly string[]) {
+async function secured(t: ExecutionContext, dnsNames: readonly string[], addresses: readonly string[], config = '') {
   const certificates = new Certificates(memoryRecords(), new SystemClock(), new SystemRandom());
   const { ca } = await certificates.ensure({ dnsNames: ['unused'], addresses: [] });
   const { certificatePem, keyPem } = certificates.issue({ commonName: 'nats', use: 'server', dnsNames, addresses });
@@ -75,14 +76,15 @@ async function secured(t: ExecutionContext, dnsNames: readonly string[], address
   const [certificate, key] = [path.join(folder, 'nats.crt'), path.join(folder, 'nats.key')];
   writeFileSync(certificate, certificatePem);
   writeFileSync(key, keyPem, { mode: 0o600 });
-  const server = await NatsServer.start({ config: `tls { cert_file: "${certificate}", key_file: "${key}" }` });
+  const tls = `tls { cert_file: "${certificate}", key_file: "${key}" }`;
+  const server = await NatsServer.start({ config: `${tls}\n${config}` });
   t.teardown(async () => {
     await server.remove();
     rmSync(folder, { recursive: true });
   });
   const connect = (host: string) =>
     connectBus(`tls://${host}:${server.port}`, { identity, tls: { ca: ca.certificatePem } });
-  return { connect };
+  return { connect, server, tls };
 }
 
 realTest("the server's certificate must match the IP address or host name in the URL", async (t) => {
@@ -99,6 +101,25 @@ realTest("the server's certificate must match the IP address or host name in the
     message: /TLS negotiation .* failed/,
   });
 });
+
+realTest('a client with one tls:// URL moves to a server that the first has advertised', async (t) => {
+  const route = `127.0.0.1:${await freePort()}`;
+  const first = await secured(t, [], ['127.0.0.1'], `cluster { name: c, listen: "${route}" }`);
+  const cluster = `cluster { name: c, listen: "127.0.0.1:${await freePort()}", routes: ["nats://${route}"] }`;
+  const second = await NatsServer.start({ config: `${first.tls}\n${cluster}` });
+  t.teardown(() => second.remove());
+  await waitFor(async () => (await advertisedBy(first.server)).length === 2, 'the route');
+  const bus = await first.connect('127.0.0.1');
+  t.teardown(() => bus.close());
+  await first.server.kill();
+  await t.notThrowsAsync(answered(bus));
+});
+
+async function advertisedBy({ port }: NatsServer): Promise<readonly string[]> {
+  const socket = createConnection(port, '127.0.0.1');
+  const { info } = await readGreeting(socket, new AbortController().signal).finally(() => socket.destroy());
+  return info.connect_urls ?? [];
+}
 
 realTest('a client with several configured servers ignores the addresses that they advertise', async (t) => {
   let misled = 0;

@@ -123,6 +123,14 @@ realTest('data buffered for a frozen NATS is bounded, and the client reconnects'
   t.true(seen.at(-1) === 'after', 'a message published afterwards arrives');
 });
 
+realTest('a bus closes although a frozen NATS does not read its data', async (t) => {
+  const { server, caller } = await stage(t, '', 600_000);
+  server.freeze();
+  for (let n = 0; n < 30; n++) caller.publish('changes.pods', Buffer.alloc(1_000_000));
+  await caller.close();
+  t.false(caller.isConnected());
+});
+
 realTest('a rolling restart of two NATS servers in lame duck mode loses no ask', async (t) => {
   const [routeA, routeB] = [await freePort(), await freePort()];
   const clustered = (own: number, other: number) =>
