@@ -101,7 +101,7 @@ function readLine(stream: Socket): Promise<string | undefined> {
 function troupeCommand(): readonly [string, ...string[]] {
   const root = findPackageRoot(path.dirname(fileURLToPath(import.meta.url)));
   const inCli = (name: string) => path.join(root, 'cli', name);
-  if (!existsSync(inCli('bootstrap.cjs')) || !process.versions.node.startsWith('24.'))
+  if (!existsSync(inCli('bootstrap.cjs')) || !process.versions.node.startsWith('26.'))
     return ['/bin/sh', inCli('troupe.sh')];
   const flags = readFileSync(inCli('node-flags'), 'utf8').trim().split(' ');
   return [process.execPath, ...flags, path.join(root, 'build', 'bundle', 'main.js')];
