@@ -1,4 +1,4 @@
-/** A user's deprecated `auth-provider` other than `oidc`: `gcp`, `azure`, or any with a `tokenFile`. */
+/** A user's deprecated `auth-provider` other than `oidc`: `gcp`, `azure`, or any with an `exec` or a `tokenFile`. */
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
 import { valuesAt } from '../../schemas/custom/json-path.js';
@@ -6,17 +6,22 @@ import { parseJsonPath } from '../../schemas/custom/json-path-parser.js';
 import { parseYaml } from '../../schemas/encoding/yaml/parse-yaml.js';
 import type { Credentials, CredentialSource } from './credential-source.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
-import { runCredentialProgram } from './run-exec-plugin.js';
+import type { Kubeconfig } from './load-kubeconfig.js';
+import { runCredentialProgram, runExecPlugin } from './run-exec-plugin.js';
 
 const CLOUDS = ['gcp', 'azure'];
 
-export function authProvider(user: KubeconfigEntry, clock: Clock): CredentialSource {
+export function authProvider(kubeconfig: Kubeconfig, clock: Clock): CredentialSource {
+  const { user } = kubeconfig;
   const provider = user.child('auth-provider', user.name);
   const config = provider.child('config', user.name);
   const read = async (): Promise<Credentials> => {
     if (CLOUDS.includes(provider.text('name'))) return savedToken(config, clock.now()) ?? fetchToken(config);
-    const file = config.text('tokenFile');
-    return file ? { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` } : {};
+    const [exec, file] = [config.fields['exec'], config.text('tokenFile')];
+    if (exec) return runExecPlugin({ ...kubeconfig, user: user.with({ exec }) });
+    if (file) return { authorization: `Bearer ${readFileSync(file, 'utf8').trim()}` };
+    if (user.content('client-certificate')) return {};
+    throw new Error(`${JSON.stringify(provider.text('name'))} is not supported: use a credential plugin`);
   };
   return () =>
     read().catch((error: Error) => {

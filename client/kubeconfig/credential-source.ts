@@ -30,7 +30,7 @@ export function credentialSource(config: Kubeconfig, clock: Clock): CredentialSo
     provider ??=
       user.child('auth-provider', user.name).text('name') === 'oidc'
         ? (await import('./oidc-auth-provider.js')).oidcAuthProvider(user, clock)
-        : (await import('./auth-provider.js')).authProvider(user, clock);
+        : (await import('./auth-provider.js')).authProvider(config, clock);
     return { ...own, ...(await provider()) };
   };
 }

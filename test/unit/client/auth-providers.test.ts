@@ -91,3 +91,9 @@ test("any provider's tokenFile is sent", async (t) => {
   writeFileSync(file, 'abc\n');
   t.is((await aKubeconfig(t, 'tokenFile', { tokenFile: file }).source()).authorization, 'Bearer abc');
 });
+
+test("any provider's exec is run, and a provider without credentials is an error", async (t) => {
+  const exec = { command: 'echo', args: [JSON.stringify({ kind: 'ExecCredential', status: { token: 'abc' } })] };
+  t.is((await aKubeconfig(t, 'exec', { exec }).source()).authorization, 'Bearer abc');
+  await t.throwsAsync(aKubeconfig(t, 'openstack', {}).source(), { message: /"openstack" is not supported/ });
+});
