@@ -49,6 +49,8 @@ export interface WorkItem {
   /** A custom resource other than a workload. An operator may run a database for it, and delete that with it. */
   readonly isOperated?: boolean;
   readonly isSingleton?: boolean;
+  /** A Namespace's Work from an earlier release, by which the member cannot know the hub after a CA rotation. */
+  readonly lacksHubUid?: true;
   /** The member will not create this singleton, because the Work is from before a restore of the hub. */
   readonly isWithheld?: boolean;
   readonly isTombstone: boolean;
@@ -105,6 +107,7 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
     mayBeAdopted: spec.adopt === true,
     isOperated: !source.countPaths && OPERATED_TYPE.test(source.type),
     isSingleton: spec.singleton === true,
+    ...(source.type === 'namespaces' && !source.hubUid && { lacksHubUid: true }),
     isWithheld: !isTombstone && applied?.reason === WITHHELD,
     isTombstone,
     isDeleted: isTombstone && current('Deleted')?.status === 'True' && !isStopIgnored(spec, current('Deleted')),

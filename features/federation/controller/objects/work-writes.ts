@@ -106,6 +106,7 @@ export function targetWrite(
   const replicas = target.replicas ?? rendered?.replicas ?? work.replicas;
   const isReshaped =
     work.isSingleton !== Boolean(target.isSingleton) ||
+    (work.lacksHubUid && source.hubUid !== undefined) ||
     !deepEqual(work.countPaths, countPathsOf(source.kind)) ||
     (work.replicas === undefined && replicas !== undefined);
   if (rendered && (work.isTombstone || work.revision !== rendered.revision || isReshaped))
