@@ -23,6 +23,7 @@ interface Rejections {
 }
 
 const TOO_MANY = 'Members lack more objects of the namespace than its Placement lists, which may include these.';
+const UNREACHABLE: Rejection = { ready: 'Unknown', message: 'No member is reachable.' };
 
 const rejectionsView: ViewSpec<Rejections> = {
   type: PLACEMENT_TYPE,
@@ -31,8 +32,7 @@ const rejectionsView: ViewSpec<Rejections> = {
     const { objects: all = 0, readyObjects = 0, reachableClusters } = (placement as Placement).status ?? {};
     const ready = reachableClusters === 0 ? 'Unknown' : 'False';
     const objects = ready === 'Unknown' ? pending : pending.filter(isRejection);
-    if (objects.length === 0) return undefined;
-    const isCutOff = objects.length === pending.length && all - readyObjects > pending.length;
+    const isCutOff = objects.length > 0 && objects.length === pending.length && all - readyObjects > pending.length;
     return { namespace: placement.metadata.namespace!, ready, objects, isCutOff };
   },
   indexes: { namespace: ({ namespace }) => [namespace] },
@@ -55,6 +55,8 @@ export class MemberRejections {
       for (const { object, message } of objects)
         if ((await this.#readReleaseOf(object, release.namespace, client)) === release.name)
           return { ready, message: `${object}: ${message}` };
+    // Just after a deployment, the Placements do not list the release's objects yet.
+    if (placements.length > 0 && placements.every(({ ready }) => ready === 'Unknown')) return UNREACHABLE;
     const cutOff = placements.find(({ isCutOff }) => isCutOff);
     return cutOff && { ready: cutOff.ready, message: TOO_MANY };
   }

@@ -46,3 +46,8 @@ test('a pending object puts a release in doubt only if no member is reachable', 
   t.is(await findAmong({ z: 'ClustersUnreachable' }), undefined);
   t.like(await findAmong({ z: 'ClustersUnreachable' }, false), { ready: 'Unknown' });
 });
+
+test('a release is in doubt before its objects are listed, if no member is reachable', async (t) => {
+  t.is(await findAmong({}), undefined);
+  t.deepEqual(await findAmong({}, false), { ready: 'Unknown', message: 'No member is reachable.' });
+});
