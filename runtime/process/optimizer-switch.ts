@@ -26,9 +26,19 @@ const STARTING_LOAD_MS = 1_500;
 /** An idle process loses this in a minute. A process begins with it, because its start is work too. */
 const LOAD_MAX_MS = 6_000;
 
+/**
+ * The load at which the optimizer starts again, after a run with this peak. A short burst has had its hot functions
+ * optimized. If it recurs, as a CronJob does, each further run would add rarely used ones.
+ */
+function nextStartingLoadMs(peakMs: number): number {
+  return peakMs === LOAD_MAX_MS ? STARTING_LOAD_MS : Math.min(LOAD_MAX_MS, peakMs + STARTING_LOAD_MS);
+}
+
 /** `optimizer` must be running. Returns a function that checks the load at once. */
 export function optimizeWhileBusy(optimizer: Optimizer, clock: Clock): () => void {
   let loadMs = LOAD_MAX_MS;
+  /** The highest load since the optimizer was last started. */
+  let peakMs = loadMs;
   let isRunning = true;
   let last = { ...optimizer.readWorkTime(), atMs: clock.monotonic() };
   const check = (): void => {
@@ -37,7 +47,8 @@ export function optimizeWhileBusy(optimizer: Optimizer, clock: Clock): () => voi
     const excessMs = workMs - QUIET_SHARE * (now.atMs - last.atMs);
     last = now;
     loadMs = Math.min(LOAD_MAX_MS, Math.max(0, loadMs + excessMs));
-    const shouldRun = isRunning ? loadMs > 0 : loadMs >= STARTING_LOAD_MS;
+    const shouldRun = isRunning ? loadMs > 0 : loadMs >= nextStartingLoadMs(peakMs);
+    if (shouldRun) peakMs = isRunning ? Math.max(peakMs, loadMs) : loadMs;
     if (shouldRun !== isRunning) optimizer.setRunning(shouldRun);
     isRunning = shouldRun;
   };

@@ -35,6 +35,20 @@ test('short bursts and a light load leave it off', async (t) => {
   t.deepEqual(changes, [false]);
 });
 
+test('a recurring burst starts it once, and a lasting load still does', async (t) => {
+  const { changes, work } = newProcess();
+  await work(70, 0);
+  for (const seconds of [2, 3, 2, 3, 2]) {
+    await work(seconds, 1);
+    await work(60, 0);
+  }
+  t.deepEqual(changes.splice(0), [false, true, false]);
+  await work(7, 1);
+  await work(70, 0);
+  await work(2, 1);
+  t.deepEqual(changes, [true, false, true]);
+});
+
 for (const [share, seconds] of [
   [1, 2],
   [0.2, 16],
