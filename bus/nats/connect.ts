@@ -195,7 +195,7 @@ function toUnusableError(error: Error, where: string): BusUnusableError {
   const cause = `${error.name} ${error.message} ${(error.cause as Error | undefined)?.message ?? ''} ${(error as { code?: string }).code ?? ''}`;
   const unusable = (text: string, isRetryable: boolean) => new BusUnusableError(text, isRetryable, error);
   // NATS closes a connection whose handshake exceeds its timeouts, and so does a link that fails at that moment.
-  if (/authentication timeout|disconnected before secure TLS/i.test(cause))
+  if (/authentication timeout|disconnected before secure TLS|EPIPE/i.test(cause))
     return unusable(
       `the handshake with NATS at ${where} was interrupted (${error.message}): on a slow link, raise the server's TLS and authorization timeouts`,
       true,

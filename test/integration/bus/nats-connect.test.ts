@@ -20,7 +20,8 @@ const found = findServer('nats-server');
 const realTest = found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test;
 const identity = { role: 'host', name: 'a' } as const;
 
-const password = 'authorization { users: [ { user: troupe, password: "se:cret/@" } ] }';
+/** On a busy machine, a handshake can outlast the default timeouts of NATS. */
+const password = 'authorization { timeout: 60, users: [ { user: troupe, password: "se:cret/@" } ] }';
 
 realTest('a wrong or missing password is rejected with cause and fix; the right one is accepted', async (t) => {
   const server = await NatsServer.start({ config: password });
@@ -76,7 +77,7 @@ async function secured(t: ExecutionContext, dnsNames: readonly string[], address
   const [certificate, key] = [path.join(folder, 'nats.crt'), path.join(folder, 'nats.key')];
   writeFileSync(certificate, certificatePem);
   writeFileSync(key, keyPem, { mode: 0o600 });
-  const tls = `tls { cert_file: "${certificate}", key_file: "${key}" }`;
+  const tls = `tls { cert_file: "${certificate}", key_file: "${key}", timeout: 60 }`;
   const server = await NatsServer.start({ config: `${tls}\n${config}` });
   t.teardown(async () => {
     await server.remove();

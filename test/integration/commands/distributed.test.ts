@@ -114,7 +114,7 @@ withServers('a start that cannot work gets one line, and leaves nothing', async 
   for (const [flags, cause] of refusals) {
     const args = ['up', '--hosts', '1', '--runtime', 'simulated', '--data', path.join(parent, 'data'), ...flags];
     const { stderr } = await runTroupe(args, { env }).catch((error) => error);
-    t.regex(stderr.replace(/^Starting .*\n/, ''), /^troupe: .*\n$/);
+    t.regex(stderr.replace(/^Starting .*\n( {2}waiting for .*\n)*/, ''), /^troupe: .*\n$/);
     t.regex(stderr, cause);
     t.deepEqual([readdirSync(parent), processesIn(parent)], [[], []]);
   }

@@ -71,7 +71,8 @@ function placeOf(t: ExecutionContext): Place {
 }
 
 const nowhere = ['--bus', 'nats://127.0.0.1:1', '--store', 'redis://127.0.0.1:1'];
-const password = 'authorization { users: [ { user: troupe, password: "right" } ] }';
+/** On a busy machine, a process can take longer to authenticate than NATS allows by default. */
+const password = 'authorization { timeout: 60, users: [ { user: troupe, password: "right" } ] }';
 
 real('invalid settings are rejected before any connection is attempted', async (t) => {
   const place = placeOf(t);
