@@ -8,7 +8,7 @@ let isMachineTrusted = false;
  * Adds the machine's trust store to the process's default CAs, which are Node's own and `NODE_EXTRA_CA_CERTS`. Call it
  * only for a connection without a CA, because reading the store takes several megabytes.
  */
-export function trustMachineCas(): void {
+function trustMachineCas(): void {
   if (isMachineTrusted) return;
   tls.setDefaultCACertificates([...new Set([...tls.getCACertificates(), ...tls.getCACertificates('system')])]);
   isMachineTrusted = true;
