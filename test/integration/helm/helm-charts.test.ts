@@ -9,7 +9,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import test, { type ExecutionContext } from 'ava';
-import { waitFor } from '../../harness/deadlines.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../../harness/fixtures/helm-charts.js';
 import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
 import { HelmNamespace, helmPath, whyNoHelm } from './helm-cluster.js';
@@ -491,7 +491,12 @@ inNamespace(
     await ns.reaches(chart, 'Deployed');
     t.deepEqual(await new HelmNamespace(troupe!.kubeconfig, 'shop').history('app'), ['deployed']);
     await troupe!.kubectl.ok('annotate clusterprofile eu -n troupe-federation troupe.dev/fenced=true');
-    t.regex((await ns.reaches(chart, 'PlacementUnknown')).message, /ConfigMap\/app-map: /);
+    // The Placement counts its members before it lists the objects that they lack.
+    const doubt = await until(
+      () => ns.reaches(chart, 'PlacementUnknown'),
+      ({ message }) => !message.endsWith('No member is reachable.'),
+    );
+    t.regex(doubt.message, /ConfigMap\/app-map: /);
   },
   'cluster-admin',
 );
