@@ -54,7 +54,7 @@ export class WatchHub {
     if (this.#isFinished) return watcher.close();
     this.#groups.add(watcher);
     watcher.sink.onClose(() => this.remove(watcher));
-    this.#bookmarks ??= this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
+    this.#scheduleBookmarks();
   }
 
   /** Idempotent. */
@@ -192,12 +192,17 @@ export class WatchHub {
     this.#closeWatcher(watcher);
   }
 
+  /** A closure created in `join` would retain that watcher and its connection, even after it has closed. */
+  #scheduleBookmarks(): void {
+    this.#bookmarks ??= this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
+  }
+
   #sendBookmarks(): void {
     this.#bookmarks = undefined;
     if (this.watchers === 0) return;
     this.#flush();
     for (const watcher of this.#groups.all) if (watcher.options.bookmarks) watcher.bookmark(this.cache.resourceVersion);
-    this.#bookmarks = this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
+    this.#scheduleBookmarks();
   }
 }
 

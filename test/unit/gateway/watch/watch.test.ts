@@ -1,3 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { Watcher } from '../../../../gateway/watch/watcher.js';
@@ -221,4 +224,15 @@ test.serial('watches that cannot encode a change end with an error, and another 
   cache.put(aConfigMap('a'));
   await settle();
   t.deepEqual([sinks.map(({ events }) => events[0]?.type), hub.watchers], [['ERROR', 'ERROR', 'ADDED'], 1]);
+});
+
+test('the connection of a closed watch can be garbage collected at once', async (t) => {
+  const stage = new GatewayStage();
+  const sink = new WeakRef(await stage.watch(''));
+  sink.deref()!.abort();
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  t.is(sink.deref(), undefined);
+  t.is((await stage.watch('')).ending, undefined, 'the gateway itself was still in use');
 });
