@@ -35,9 +35,10 @@ export class OomKills {
 
   /**
    * Whether the pod has had an OOM kill that no other container's exit explains. Call it for each container that died
-   * of SIGKILL or that the engine reports as OOM-killed. On v2, false for one that exited before the pod was watched.
+   * of SIGKILL or that the engine reports as OOM-killed. On v2, false for one that exited before the pod was watched,
+   * or whose pod has no cgroup.
    */
-  explains(parent: string, id: string): boolean {
+  explains(parent: string | undefined, id: string): boolean {
     const known = this.#verdicts.get(id);
     if (known !== undefined) return known;
     const namesVictim = (record: string): boolean => VICTIM.exec(record)?.[1]?.includes(id) === true;
@@ -47,7 +48,8 @@ export class OomKills {
     return verdict;
   }
 
-  #takeUnexplained(parent: string): boolean {
+  #takeUnexplained(parent: string | undefined): boolean {
+    if (!parent) return false;
     const count = this.#countOf(parent);
     const hasMore = count > (this.#explained.get(parent) ?? count);
     if (hasMore) remember(this.#explained, parent, count);

@@ -122,8 +122,7 @@ export class DockerContainers {
   /** Adds an OOM kill that the engine has missed. */
   private withOomKill(found: ContainerInspectInfo): ContainerInspectInfo {
     const { State: state, HostConfig: config } = found;
-    if (!config.CgroupParent) return found;
-    if (state.Running) this.oomKills.watch(config.CgroupParent);
+    if (state.Running && config.CgroupParent) this.oomKills.watch(config.CgroupParent);
     const wasKilled = !state.Running && (state.OOMKilled || state.ExitCode === SIGKILL_EXIT);
     if (!wasKilled || !this.oomKills.explains(config.CgroupParent, found.Id)) return found;
     return { ...found, State: { ...state, OOMKilled: true } };

@@ -37,6 +37,7 @@ test('kills from before the agent started explain nothing, and a recreated cgrou
   count(0);
   kills.watch(POD);
   count(1);
+  t.false(kills.explains(undefined, 'of a pod without a cgroup'));
   t.true(kills.explains(POD, 'c'));
 });
 
@@ -49,4 +50,5 @@ test("on cgroup v1, the kernel's log names the container that was killed", (t) =
   writeFileSync(log, '6,1,2,-;oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg=/troupe/pod1/9bca,task=dd\n');
   const kills = new OomKills(mount, log);
   t.deepEqual([kills.explains(POD, '9bca'), kills.explains(POD, '065d')], [true, false]);
+  t.true(new OomKills(mount, log).explains(undefined, '9bca'), 'the pod needs no cgroup for that');
 });
