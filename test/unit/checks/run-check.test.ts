@@ -219,14 +219,19 @@ test('.ci/run adds the counts of both parts, and fails if either fails or report
   const npm = 'case "$*" in test*) eval "$QUICK";; *"--allow-skips integration") eval "$SLOW";; esac';
   for (const [name, script] of Object.entries({ npm, node: '', oxlint: '', biome: '' }))
     writeFileSync(path.join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  let lines: string[] = [];
   const runCi = (QUICK: string, SLOW: string) => {
     const env = { PATH: `${bin}:${process.env['PATH']}`, QUICK, SLOW };
     const { status, stdout } = spawnSync('bash', ['.ci/run'], { cwd: directory, env, encoding: 'utf8' });
-    return [status, stdout.trim().split('\n').at(-1)];
+    lines = stdout.trim().split('\n');
+    return [status, lines.at(-1)];
   };
   const good = 'echo 5 passed, 0 failed, 1 skipped';
   t.deepEqual(runCi(good, good), [0, '10 passed, 0 failed, 2 skipped']);
   t.deepEqual(runCi('echo 1 passed, 2 failed, 0 skipped; exit 1', good), [1, '6 passed, 2 failed, 1 skipped']);
   t.deepEqual(runCi(good, `${good}; exit 1`), [1, '10 passed, 1 failed, 2 skipped']);
   t.deepEqual(runCi(good, ''), [1, '5 passed, 1 failed, 1 skipped']);
+  runCi('printf "  ✘ [fail]: a test\\n  ─\\nits cause\\n"; exit 1', good);
+  const afterBothParts = lines.slice(lines.indexOf('5 passed, 0 failed, 1 skipped'));
+  t.true(afterBothParts.includes('  ✘ [fail]: a test') && afterBothParts.includes('its cause'));
 });
