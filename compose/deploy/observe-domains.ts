@@ -1,9 +1,8 @@
-/** Reads the state of a deployed stack's domains, and waits a while for new ones. */
+/** Reads the state of a deployed stack's domains, and waits a while for pending ones. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isFederated } from '../../schemas/federation/federated-namespace.js';
 import { type DomainFacts, type DomainState, domainStateOf } from './domain-state.js';
 import type { Plan } from './plan.js';
-import { isUnchanged } from './plan-step.js';
 import { hasCode, ignoring, type StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { assertDomainsHeld, isIngress } from './taken-domains.js';
@@ -29,9 +28,8 @@ export async function observeDomains(
   timeoutMs: number,
   reporter: Reporter,
 ): Promise<DomainState[]> {
-  const steps = shared.filter(({ object }) => isIngress(object));
-  if (steps.length === 0) return [];
-  const wanted = steps.map(({ object }) => object);
+  const wanted = shared.map(({ object }) => object).filter(isIngress);
+  if (wanted.length === 0) return [];
   const isForMembers = isFederated((await api.find('Namespace', api.namespace!).catch(ignoring(403)))?.metadata);
   if (!isForMembers) await assertDomainsHeld(api, wanted);
   const deadlineMs = performance.now() + Math.min(timeoutMs, WAIT_MS_MAX);
@@ -46,7 +44,7 @@ export async function observeDomains(
       if (!live) throw new Error(`Ingress/${name} was deleted during the deployment`);
       return { ...domainStateOf(live, { secrets, issuance, nowMs: Date.now() }), ...(isForMembers && IN_MEMBERS) };
     });
-    const awaited = states.filter(({ phase }, i) => phase === 'pending' && !isUnchanged(steps[i]!));
+    const awaited = states.filter(({ phase }) => phase === 'pending');
     if (awaited.length === 0 || performance.now() >= deadlineMs) return states;
     if (isFirst) for (const { service, url } of awaited) reporter.progress(`${service}: waiting for ${url}`);
     await sleep(POLL_MS);

@@ -84,7 +84,7 @@ async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: Stack
   await t.throwsAsync(k.apply(invalid), { message: /admission webhook "webhook\.cert-manager\.io" denied/ });
 
   await untilProblem(lab, 'ChallengeFailing', /The name does not resolve/);
-  const blocked = await stack.deploy('shop', shop(0));
+  const blocked = await stack.deploy('--timeout 20s shop', shop(0));
   t.log(blocked);
   t.regex(blocked, /does not resolve[^]*repeated every 10 seconds[^]*not all of its domains are ready/);
   const { stdout: answer } = await k.run(`exec deployment/api -- nslookup -type=a ${HOST}.`);
