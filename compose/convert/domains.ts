@@ -1,5 +1,5 @@
 /** Publishes a service at its domains, and prepares its pods for updates that lose no request. */
-import { CLUSTER_ISSUER } from '../../schemas/domains/issuance.js';
+import { CLUSTER_ISSUER, domainSecretName } from '../../schemas/domains/issuance.js';
 import type { Container, PodTemplateSpec } from '../../schemas/meta/object.js';
 import { INT32_MAX } from './commands.js';
 import type { Manifest } from './conversion.js';
@@ -63,7 +63,7 @@ function objectsOf({ scope, domain: settings }: PlannedService): Manifest[] {
     manifestOf(scope, 'NetworkPolicy', `domain.${scope.objectName}`, { spec: policy }),
     manifestOf(scope, 'Service', name, { spec: { selector, ports } }),
     ...settings.domains.map((host) => {
-      const tls = host.endsWith('.localhost') ? undefined : [{ hosts: [host], secretName: `tls.${host}` }];
+      const tls = host.endsWith('.localhost') ? undefined : [{ hosts: [host], secretName: domainSecretName(host) }];
       const spec = { tls, rules: [{ host, http: { paths } }] };
       const own = tls && { annotations: { [CLUSTER_ISSUER]: settings.issuer } };
       return manifestOf(scope, 'Ingress', `domain.${host}`, { spec }, own);

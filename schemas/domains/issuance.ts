@@ -6,6 +6,8 @@ import { formatTime, parseTime } from '../meta/time.js';
 
 /** The annotation with which an Ingress requests its certificates. */
 export const CLUSTER_ISSUER = 'cert-manager.io/cluster-issuer';
+/** The TLS Secret of a stack's domain. */
+export const domainSecretName = (host: string): string => `tls.${host}`;
 /** The ClusterIssuer that `troupe addon enable cert-manager` creates, and that stacks use by default. */
 export const DEFAULT_ISSUER = 'acme';
 export const ENABLE_ADVICE = 'An administrator can run `troupe addon enable cert-manager --acme-email ADDRESS`.';

@@ -23,6 +23,7 @@ import {
 import { outageAdviceOf } from './fault-findings.js';
 import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../../schemas/sites/neighbors.js';
 import { findUnreachableNeighbors } from './neighbor-findings.js';
+import { isLeftByDomain } from './unused-certificates.js';
 
 /** A node that has just joined is not ready yet. */
 const JOIN_GRACE_MS = MINUTE;
@@ -183,7 +184,11 @@ export function findInSecret(object: KubeObject): Finding[] {
   // For a malformed time, `validFromDate` and `validToDate` are arbitrary.
   const [fromMs, toMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
   const sinceMs = toMs - Math.min(EXPIRY_NOTICE_MS, (toMs - fromMs) * EXPIRY_NOTICE_FRACTION);
-  const common = { reason: 'CertificateExpiring', advice: 'Renew the certificate and update the Secret.' } as const;
+  const common: Pick<Finding, 'reason' | 'advice' | 'unless'> = {
+    reason: 'CertificateExpiring',
+    advice: 'Renew the certificate and update the Secret.',
+    unless: (_lookup, list) => isLeftByDomain(object, certificate, list),
+  };
   return [
     { ...common, sinceMs: toMs, cause: `The TLS certificate expired at ${formatTime(toMs)}.` },
     { ...common, sinceMs, cause: `The TLS certificate expires at ${formatTime(toMs)}.` },

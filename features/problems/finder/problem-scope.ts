@@ -69,7 +69,7 @@ export class ProblemScope {
   }
 
   readonly lookup: Lookup = async (type, key) => (await this.load(type))?.get(key)?.object;
-  readonly listLookup: ListLookup = async (type, namespace) => (await this.#cacheOf(type)).list(namespace);
+  readonly listLookup: ListLookup = async (type, namespace) => (await this.load(type))?.list(namespace) ?? [];
 
   /** Follows controller references as far as the user may read them. */
   async ownerOf(kind: string, { namespace, name, ties }: CacheEntry): Promise<ProblemObject> {

@@ -1,13 +1,16 @@
 import test from 'ava';
 import { findInCertificate, findInChallenge } from '../../../../../features/problems/finder/certificate-findings.js';
+import { findInSecret } from '../../../../../features/problems/finder/cluster-findings.js';
+import type { ListLookup } from '../../../../../features/problems/finder/finding.js';
 import { findInIngress } from '../../../../../features/problems/finder/ingress-findings.js';
 import { findInPod } from '../../../../../features/problems/finder/pod-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
+import type { CacheEntry } from '../../../../../runtime/views/resource-cache.js';
 import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
 import { rsaCertificate } from '../../../../harness/fixtures/rsa-certificate.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
-import { startStage } from '../../../../harness/stage/stage.js';
+import { namespaces, startStage } from '../../../../harness/stage/stage.js';
 
 function anIngress(
   name: string,
@@ -53,6 +56,52 @@ test('Ingresses without their Service, port, host or certificate are problems, a
     'second DomainTaken',
     'unissued CertificateNotIssued',
   ]);
+});
+
+test('the expired certificate of a former domain is no problem, unless something uses it', async (t) => {
+  const { controlPlane, container } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  const name = 'tls.rsa.example';
+  const data = { 'tls.crt': btoa(rsaCertificate.chain), 'tls.key': btoa(rsaCertificate.key) };
+  const aSecret = (namespace: string, secretName = name) => ({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { namespace, name: secretName },
+    type: 'kubernetes.io/tls',
+    data,
+  });
+  const volumes = [{ name: 'tls', secret: { secretName: name } }];
+  const spec = { containers: [{ name: 'web', image: 'web' }], volumes };
+  await controlPlane.ensure(namespaces('former', 'served', 'mounted', 'foreign'));
+  await controlPlane.ensure([
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'mounted', name: 'default' } },
+  ]);
+  await controlPlane.ensure([
+    ...['former', 'served', 'mounted'].map((namespace) => aSecret(namespace)),
+    aSecret('foreign', 'webhook'),
+    anIngress(name, { metadata: { namespace: 'served' } }),
+    { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'mounted', name: 'web' }, spec },
+  ]);
+  const clock = Object.assign(new ManualClock(), { now: () => Date.UTC(2200, 0) });
+  const finder = new ProblemFinder({ caches: controlPlane.caches, kinds: container.resolve(KindCatalog), clock });
+  const { problems } = await finder.find({ mayList: async () => true });
+  const ofSecrets = problems.map(({ problem }) => problem).filter(({ owner }) => owner.kind === 'Secret');
+  t.deepEqual(ofSecrets.map(({ owner, reason }) => `${owner.namespace} ${reason}`).sort(), [
+    'foreign CertificateExpiring',
+    'mounted CertificateExpiring',
+    'served CertificateExpiring',
+  ]);
+});
+
+test("a Gateway or ListenerSet of another namespace keeps a former domain's certificate in use", async (t) => {
+  const metadata = { namespace: 'shop', name: 'tls.rsa.example' };
+  const [expiry] = findInSecret(anObject({ metadata, data: { 'tls.crt': btoa(rsaCertificate.chain) } }));
+  const spec = { parentRef: { name: 'main' }, listeners: [{ name: 'https', tls: { certificateRefs: [metadata] } }] };
+  for (const plural of ['gateways', 'listenersets', 'none']) {
+    const entry = { key: 'edge/a', object: anObject({ spec }) } as CacheEntry;
+    const list: ListLookup = async (type, namespace) => (type.startsWith(`${plural}.`) && !namespace ? [entry] : []);
+    t.is(await expiry!.unless!(async () => undefined, list, 0), plural === 'none');
+  }
 });
 
 const TIME = '2020-01-01T00:00:00Z';
