@@ -1,8 +1,8 @@
-/** Has a node pull an image and report its VOLUME paths, with a pod that runs nothing of the image. */
+/** Has a node pull an image, report its VOLUME paths or check a host path, with a pod that runs nothing. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ServerError } from '../../client/cluster-client.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import type { Event, Pod, PodSpec } from '../../schemas/meta/object.js';
+import type { Event, Pod, PodSpec, Volume } from '../../schemas/meta/object.js';
 import { containerOptionsAnnotation } from '../../schemas/stacks/container-options.js';
 import { hashOf } from '../../schemas/stacks/object-names.js';
 import { pathsInMessage } from '../../schemas/stacks/undeclared-volumes.js';
@@ -10,7 +10,7 @@ import type { Manifest } from '../convert/conversion.js';
 import { isFirstStall } from './pod-state.js';
 import { ignoring, type StackApi } from './stack-api.js';
 
-/** The label of such pods. One that an interrupted command has left is used by the next. */
+/** The label of such pods. One that an interrupted command has left is used or replaced by the next. */
 export const INSPECTION = 'stack.troupe.dev/inspection';
 const POLL_MS = 100;
 /** For Events that follow a pod's status, and for the service account of a new namespace. */
@@ -28,13 +28,18 @@ interface Inspection {
   /** The first container has the image. */
   readonly spec: PodSpec;
   readonly annotations: Readonly<Record<string, string>>;
+  /** Mounted read-only. If that fails, the cause is the node's message. */
+  readonly hostPath?: Volume['hostPath'];
 }
 
-function inspectionPod({ name: workload, spec: given, annotations }: Inspection): Manifest {
+function inspectionPod({ name: workload, spec: given, annotations, hostPath }: Inspection): Manifest {
   const { containers, affinity, securityContext } = given;
   const { name, image, imagePullPolicy, resources, securityContext: own } = containers[0]!;
+  const container = { name, image, imagePullPolicy, resources, securityContext: own, command: ['/proc/no-command'] };
+  const volumeMounts = hostPath && [{ name: 'inspected', mountPath: '/inspected', readOnly: true }];
   const spec = {
-    containers: [{ name, image, imagePullPolicy, resources, securityContext: own, command: ['/proc/no-command'] }],
+    containers: [{ ...container, volumeMounts }],
+    volumes: hostPath && [{ name: 'inspected', hostPath }],
     affinity: { nodeAffinity: affinity?.nodeAffinity },
     securityContext,
     restartPolicy: 'Never',
@@ -70,6 +75,8 @@ export async function inspectOnNode(
       await pause(POLL_MS);
       if (events.some(({ reason }) => reason === 'Created'))
         return (await listEvents()).flatMap(({ message = '' }) => pathsInMessage(message));
+      const failedMount = events.find(({ reason }) => reason === 'FailedMount');
+      if (failedMount) return { cause: failedMount.message ?? 'the mount failed' };
       const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
       const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
       if (/Err|BackOff|Invalid/.test(reason) && !isFirstStall(message, events))
@@ -92,7 +99,11 @@ export async function inspectOnNode(
 async function create(api: StackApi, pod: Manifest): Promise<Pod | string> {
   for (const endMs = performance.now() + GRACE_MS; ; await pause(POLL_MS)) {
     try {
-      return ((await api.find('Pod', pod.metadata.name)) ?? (await api.apply(pod))) as Pod;
+      const left = (await api.find('Pod', pod.metadata.name)) as Pod | undefined;
+      if (left && !left.spec.volumes?.some(({ hostPath }) => hostPath)) return left;
+      // Its Events describe the host path as it was then.
+      if (left) await api.delete(left);
+      return (await api.apply(pod)) as Pod;
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       if (!/service ?account .*not found/i.test(error.message) || performance.now() > endMs) return error.message;

@@ -44,7 +44,7 @@ const SYSTEM_PATH = /^\/($|(dev|proc|sys|run|var\/run|etc|usr|lib)(\/|$))/;
 const specOf = (workload: Workload) => templateOf(workload).spec!;
 const storageOf = (workload: Workload): string[] =>
   writableStorageOf({ metadata: workload.metadata, spec: specOf(workload) }).filter((path) => !SYSTEM_PATH.test(path));
-const nodeOf = (workload: Workload): string | undefined =>
+export const nodeOf = (workload: Workload): string | undefined =>
   specOf(workload).affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms[0]
     ?.matchFields?.[0]?.values?.[0];
 const mayRun = (workload: KubeObject): boolean =>

@@ -19,7 +19,7 @@ export interface PullContext {
 }
 
 /** A service on more nodes is replaced in steps, and keeps most of its pods if a pull fails. */
-const NODES_MAX = 3;
+export const NODES_MAX = 3;
 
 const containersOf = ({ containers, initContainers = [] }: PodSpec): Container[] => [...containers, ...initContainers];
 
@@ -65,7 +65,7 @@ export async function pullFirst(workloads: readonly Manifest[], context: PullCon
 }
 
 /** The next version may have to run elsewhere, as when the node is cordoned. */
-function preferring(spec: PodSpec, node: string): PodSpec {
+export function preferring(spec: PodSpec, node: string): PodSpec {
   const preference = { matchFields: [{ key: 'metadata.name', operator: 'In' as const, values: [node] }] };
   const preferred = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
   return { ...spec, affinity: { nodeAffinity: { ...spec.affinity?.nodeAffinity, ...preferred } } };

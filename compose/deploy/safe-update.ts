@@ -8,6 +8,7 @@ import { checkEarlierBinds } from './moved-binds.js';
 import { planRollback } from './rollback-plan.js';
 import type { RolloutResult } from './rollout.js';
 import { CLAIM, STACK_KINDS } from './stack-api.js';
+import { StackError } from './stack-error.js';
 import { belongsTo, hasCondition, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
 import { ServiceTies, tiedText } from './tied-services.js';
 import { areImagePathsKnown, writesData } from './template-references.js';
@@ -146,10 +147,10 @@ async function revert(
   for (const name of shown) reporter.progress(`${name}: rolling back`);
   try {
     const plan = planRollback(stack, store.history, await api.listAll(STACK_KINDS), names);
-    for (const warning of checkEarlierBinds(stack, plan)) reporter.warn(warning);
     // The empty revision keeps `deploy || rollback` from also undoing the deployment before.
     const marker = plan.history[0]?.number === revision.number ? [] : [{ ...revision, changes: [], unproven: [] }];
     const timeoutMs = Math.max(run.timeoutMs, REVERT_MS_MIN);
+    await checkEarlierBinds(plan, { ...run, timeoutMs });
     const after = await rollBackStack({ ...plan, history: [...marker, ...plan.history] }, { ...run, timeoutMs });
     const lines = plan.services
       .filter(({ name, change }) => shown.includes(name) || change === 'restored')
@@ -160,6 +161,7 @@ async function revert(
       );
     return plan.tied.length > 0 ? [...lines, `However, ${tiedText(plan.tied)}.`] : lines;
   } catch (error) {
-    return [`Failed to roll back ${names.join(', ')}: ${(error as Error).message}`];
+    const details = error instanceof StackError ? error.details : [];
+    return [`Failed to roll back ${names.join(', ')}: ${(error as Error).message}`, ...details];
   }
 }

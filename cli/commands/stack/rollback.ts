@@ -52,13 +52,6 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
         );
       }
       if (plan.tied.length > 0) reporter.warn(tiedText(plan.tied));
-      for (const warning of checkEarlierBinds(stack, plan)) reporter.warn(warning);
-      await askAboutData(plan, flags);
-      if (flags.dryRun) {
-        await checkRollback(api, plan);
-        stdout.lines(columnsOf([['SERVICE', 'CHANGE'], ...plan.services.map(({ name, change }) => [name, change])]));
-        return void stdout.line(`The deployment of ${plan.deployedAt} can be undone. This dry run changed nothing.`);
-      }
       const run = {
         ...flags,
         api,
@@ -69,6 +62,13 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
         timeoutMs: flags.timeout,
         isDistributed: isDistributed(namespace),
       };
+      await checkEarlierBinds(plan, run);
+      await askAboutData(plan, flags);
+      if (flags.dryRun) {
+        await checkRollback(api, plan);
+        stdout.lines(columnsOf([['SERVICE', 'CHANGE'], ...plan.services.map(({ name, change }) => [name, change])]));
+        return void stdout.line(`The deployment of ${plan.deployedAt} can be undone. This dry run changed nothing.`);
+      }
       await checkKeptData(plan, run);
       await pullEarlierImages(plan, run);
       const result = await rollBackStack(plan, run);

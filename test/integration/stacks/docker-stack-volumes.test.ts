@@ -1,5 +1,5 @@
 /** Stacks of real containers keep their images' VOLUME paths, and have one writer at a time. */
-import { globSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
@@ -123,6 +123,24 @@ check(
     t.is(await logOf(troupe.kubectl.in('before')), replaced(0));
   },
 );
+
+check('a rollback is refused until its bind directory is back on the node', async (t, { k, namespace, troupe }) => {
+  const [before, after] = [path.join(troupe.dataDirectory, 'data-1'), path.join(troupe.dataDirectory, 'data-2')];
+  const stack = new StackCli(troupe.kubeconfig);
+  const [line, rollback] = [`-n ${namespace} moved`, `rollback --yes -n ${namespace} moved`];
+  await stack.deploy(line, await aFile({ volumes: [`${before}:/data`] }));
+  await logOf(k);
+  renameSync(before, after);
+  await stack.deploy(line, await aFile({ volumes: [`${after}:/data`] }));
+  await logOf(k);
+  // With neither path here, this machine looks like any other.
+  renameSync(after, `${after}.away`);
+  t.regex(await stack.fails(rollback), /would mount \S+data-1, but it no longer exists on its node/);
+  t.false(existsSync(before));
+  renameSync(`${after}.away`, before);
+  await stack.ok(rollback);
+  t.regex(await logOf(k), /^start stop/);
+});
 
 check(
   'without quota for a claim, a VOLUME stays on its node, and its pods follow it',
