@@ -28,6 +28,7 @@ import {
 import { waitFor } from '../../harness/deadlines.js';
 import { whyNoRedis } from '../../harness/cluster/redis-server.js';
 import { TcpProxy } from '../../harness/servers/tcp-proxy.js';
+import { ManualClock } from '../../harness/stage/manual-clock.js';
 
 const why = whyNoRedis();
 const real = why === undefined ? test : test.skip;
@@ -188,7 +189,8 @@ real('a replica that was partitioned and then promoted loses exactly what it had
 real('a primary that was demoted and promoted again counts as a new server', async (t) => {
   const server = await startRedis(t);
   const other = await startRedis(t, { replicaOf: server });
-  const store = await openStore(t, server);
+  // No periodic probes: one that notices the demotion drops the connection, which leaves a commit in flight unknown.
+  const store = await openStore(t, server, { clock: new ManualClock() });
   const token = await owned(store, 'a~1');
   await revisionOf(store, put(token, 'a', 0));
   const { runId } = await head(store);
