@@ -23,7 +23,7 @@ export type BusCredentials =
   /** The contents of a credentials file: a JWT and its seed. */
   | { readonly kind: 'creds'; readonly text: string };
 
-/** All values are PEM-encoded. */
+/** All values are PEM-encoded. They are read for each connection, so a getter can supply a rotated one. */
 export interface BusTls {
   readonly ca?: string;
   readonly cert?: string;
@@ -79,7 +79,7 @@ interface Server {
   readonly isWebSocket: boolean;
 }
 
-/** Connects, waiting at most the connect timeout for each server. Rejects with BusUnusableError. */
+/** After the lookups, waits at most the connect timeout for each server. Rejects with BusUnusableError. */
 export async function connectNats(options: ConnectOptions, random: BusRandom): Promise<NatsConnection> {
   const { followedServers } = options;
   const servers = (followedServers?.current ?? options.servers).map(parseServer);

@@ -2,6 +2,7 @@
  * The NATS client's transport, on Troupe's dialer. The client's own transport for Node.js can neither use a proxy nor be
  * extended.
  */
+import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions as TlsOptions, TLSSocket } from 'node:tls';
 import {
@@ -17,7 +18,7 @@ import {
 } from '@nats-io/nats-core/internal';
 import { startTls } from '../dial/dial.js';
 import { dialTcp } from '../dial/dial-tcp.js';
-import type { Endpoint } from '../dial/proxy.js';
+import { type Endpoint, endpointOf } from '../dial/proxy.js';
 import { readGreeting } from './greeting.js';
 import { HostAddresses } from './host-addresses.js';
 
@@ -27,11 +28,20 @@ interface DialingOptions extends ConnectionOptions {
 }
 
 /** Outlives a connection, so that a start that is retried has the answer that came too late for its first attempt. */
-const addresses = new HostAddresses();
+const processAddresses = new HostAddresses();
 
-export function connect(options: DialingOptions): Promise<NatsConnection> {
-  setTransportFactory({ factory: () => new DialingTransport(), dnsResolveFn: (name) => addresses.resolve(name) });
-  return NatsConnectionImpl.connect(options);
+export async function connect(options: DialingOptions, addresses = processAddresses): Promise<NatsConnection> {
+  const firstLookups = await addresses.resolveAhead(namesToResolve(options));
+  const dnsResolveFn = (name: string): Promise<string[]> => firstLookups.get(name) ?? addresses.resolve(name);
+  setTransportFactory({ factory: () => new DialingTransport(), dnsResolveFn });
+  return NatsConnectionImpl.connect(options).finally(() => firstLookups.clear());
+}
+
+/** Spelled as the client spells them, which parses each address as an HTTP URL. */
+function namesToResolve({ servers = [], resolve }: DialingOptions): string[] {
+  if (resolve === false) return [];
+  const hostnames = [servers].flat().map((address) => endpointOf(new URL(`http://${address}`)).hostname);
+  return hostnames.filter((hostname) => !isIP(hostname));
 }
 
 function dialServer(server: Server, { dial, timeout }: DialingOptions, signal: AbortSignal): Promise<Duplex> {
