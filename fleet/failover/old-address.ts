@@ -1,9 +1,8 @@
 /** Checks that no acknowledged write is left behind when an added server gets another address. */
 import { Redis } from 'ioredis';
-import { clientTlsOptions } from '../../bus/dial/client-tls.js';
-import { endpointOf } from '../../bus/dial/proxy.js';
 import { BRIEF_CONNECTION, connectWithCause } from '../../runtime/snapshots/redis/brief-connection.js';
 import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
+import { storeTlsOptions } from '../../runtime/snapshots/redis/redis-link.js';
 import type { RedisStoreOptions } from '../../runtime/snapshots/redis/redis-open.js';
 import { parseServerInfo } from '../../runtime/snapshots/redis/server-info.js';
 import type { AddedServer } from '../../runtime/snapshots/servers/store-map.js';
@@ -52,15 +51,12 @@ export function findRisk(old: ServerCopy, next: ServerCopy): string | undefined 
 }
 
 /** Undefined if the address does not have the server's data. Unlike a RedisLink, it also reads a replica. */
-async function readCopy(
-  options: RedisStoreOptions,
-  { url, id, ca = options.ca }: AddedServer,
-): Promise<ServerCopy | undefined> {
+async function readCopy(options: RedisStoreOptions, { url, id, ca }: AddedServer): Promise<ServerCopy | undefined> {
   const { username, password, cluster } = options;
   const redis = new Redis(url, {
     username,
     password,
-    ...(url.startsWith('rediss:') && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
+    ...(url.startsWith('rediss:') && { tls: storeTlsOptions(url, ca ?? options.ca) }),
     connectTimeout: ANSWER_MAX_MS,
     commandTimeout: ANSWER_MAX_MS,
     ...BRIEF_CONNECTION,

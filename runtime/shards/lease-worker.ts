@@ -1,6 +1,7 @@
 /** The entry point of a host's lease thread. See worker-lease-thread.ts. */
 import { readFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
+import { followCaFile } from '../process/ca-file.js';
 import { SystemClock, sleep } from '../process/clock.js';
 import { FollowedFile } from '../process/followed-file.js';
 import { silentLogger } from '../process/logger.js';
@@ -19,7 +20,8 @@ const clock = new SystemClock();
 /** Logs nothing, because the main thread has the same settings and reports the same outages. */
 async function connect(): Promise<RedisHostLeases> {
   const route = store.routeFile ? new FollowedFile<StoreRoute>(store.routeFile, clock) : undefined;
-  const options = { ...store, route, clock, random: new SystemRandom(), logger: silentLogger };
+  const ca = store.caFile ? followCaFile(store.caFile, store.ca ?? '') : store.ca;
+  const options = { ...store, ca, route, clock, random: new SystemRandom(), logger: silentLogger };
   for (; ; await sleep(clock, CONNECT_RETRY_MS)) {
     const leases = await RedisHostLeases.open(options).catch(() => undefined);
     if (leases) return leases;

@@ -11,6 +11,9 @@ import type { LeaseThread, SharedLease } from './shared-lease.js';
 
 export interface LeaseWorkerData extends RedisAccess {
   readonly cluster: string;
+  readonly ca?: string;
+  /** The path of the file from which `ca` was read. */
+  readonly caFile?: string | undefined;
   /** The path of a file with a StoreRoute. */
   readonly routeFile?: string | undefined;
 }

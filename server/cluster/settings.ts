@@ -7,6 +7,7 @@ import path from 'node:path';
 import type { BusCredentials } from '../../bus/nats/connect.js';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { parseUserSeed } from '../../bus/user-keys.js';
+import { followCaFile } from '../../runtime/process/ca-file.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { alternatesOf, alternatesQuery } from '../../runtime/snapshots/redis/store-url.js';
 import type { EncryptionOptions } from '../control-plane/encryption.js';
@@ -47,7 +48,7 @@ export interface StoreSettings {
   readonly url: string;
   readonly username: string | undefined;
   readonly password: string | undefined;
-  readonly ca: string | undefined;
+  readonly ca: (() => string) | undefined;
   readonly durability: Durability;
 }
 
@@ -95,7 +96,7 @@ export function busSettings(options: ClusterOptions): BusSettings {
               password: password ?? throwMissingPassword(user, '--bus-password-file', 'TROUPE_BUS_PASSWORD'),
             }
           : undefined,
-    tls: caFile ? { ca: readText(caFile) } : undefined,
+    tls: caFile ? followBusCa(caFile) : undefined,
     ...(urls.some(({ protocol }) => protocol === 'wss:') && { proxy: proxyVariablesOf(process.env) }),
   };
 }
@@ -113,8 +114,17 @@ export function storeSettings(options: Partial<ClusterOptions>): StoreSettings {
       username && !password
         ? throwMissingPassword(username, '--store-password-file', 'TROUPE_STORE_PASSWORD')
         : password,
-    ca: storeCaFile ? readText(storeCaFile) : undefined,
+    ca: storeCaFile ? followCaFile(storeCaFile, readText(storeCaFile)) : undefined,
     durability: durability === 'replicated' ? { level: durability, replicas: replicas ?? 1 } : { level: durability },
+  };
+}
+
+function followBusCa(file: string): { readonly ca: string } {
+  const readCa = followCaFile(file, readText(file));
+  return {
+    get ca() {
+      return readCa();
+    },
   };
 }
 

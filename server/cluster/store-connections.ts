@@ -73,7 +73,8 @@ export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promis
 export function startLeaseThread(options: ClusterOptions, { clock, logger }: ProcessPorts): WorkerLeaseThread {
   const { url, username, password, ca } = storeSettings(options);
   const routeFile = findFollowedFile(options, STORE_ROUTE_FILE);
-  return new WorkerLeaseThread({ url, routeFile, username, password, ca, cluster: options.cluster }, clock, logger);
+  const { cluster, storeCaFile: caFile } = options;
+  return new WorkerLeaseThread({ url, routeFile, username, password, ca: ca?.(), caFile, cluster }, clock, logger);
 }
 
 function followRoute(options: ClusterOptions, { clock }: ProcessPorts): FollowedFile<StoreRoute> | undefined {

@@ -2,6 +2,7 @@
  * One connection to a Redis server. It reconnects indefinitely, and never resends or queues a command. It is ready only
  * after it has read the server's run id and confirmed that the server is a primary.
  */
+import type { ConnectionOptions } from 'node:tls';
 import { Redis, type RedisOptions } from 'ioredis';
 import { clientTlsOptions } from '../../../bus/dial/client-tls.js';
 import { endpointOf } from '../../../bus/dial/proxy.js';
@@ -27,8 +28,11 @@ export interface RedisAccess {
   /** Credentials, as an alternative to the URL, so that a password need not appear on a command line. */
   readonly username?: string;
   readonly password?: string;
-  /** A PEM-encoded CA for `rediss://`, if the system's root CAs do not cover the server's certificate. */
-  readonly ca?: string;
+  /**
+   * A PEM-encoded CA for `rediss://`, if the system's root CAs do not cover the server's certificate. A function is
+   * called for each connection.
+   */
+  readonly ca?: string | (() => string);
 }
 
 export interface LinkOptions extends RedisAccess {
@@ -133,7 +137,7 @@ export class RedisLink {
       ...((route || hosts.length > 1) && { Connector: primaryConnector(route ?? hosts, clock) }),
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
-      ...(isTls && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
+      ...(isTls && { tls: storeTlsOptions(url, ca) }),
       connectionName: name,
       disconnectTimeout: DISCONNECT_MS,
       // Never resend or queue a command. One that gets no reply has an unknown outcome.
@@ -477,6 +481,17 @@ export class RedisLink {
     }
     throw error;
   }
+}
+
+/** Both ioredis and primary-connector.ts read these options for each connection. */
+export function storeTlsOptions(url: string, ca: RedisAccess['ca']): ConnectionOptions {
+  const readCa = (): string | undefined => (typeof ca === 'function' ? ca() : ca);
+  return {
+    ...clientTlsOptions(endpointOf(new URL(url)).hostname, { ca: readCa() }),
+    get ca() {
+      return readCa();
+    },
+  };
 }
 
 /** Returns the URL without credentials. Throws StoreUnusableError if it is not a Redis URL. */

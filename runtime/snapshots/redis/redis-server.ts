@@ -42,10 +42,10 @@ export class RedisServer implements StoreServer {
 export async function openAddedServer(
   home: RedisStore,
   options: RedisStoreOptions,
-  { url, id, ca = options.ca }: AddedServer,
+  { url, id, ca }: AddedServer,
 ): Promise<RedisServer> {
   assertSameTransport(options.url, url);
-  const tls = url.startsWith('rediss:') ? ca : undefined;
+  const tls = url.startsWith('rediss:') ? (ca ?? options.ca) : undefined;
   const added = { id, home: () => home.reader() };
   return new RedisServer(await RedisStore.open({ ...options, url, ca: tls, added }), options.cluster);
 }
