@@ -1,4 +1,5 @@
 /** Lists what does not work, from the health records of the voting nodes. Pure. */
+import { CLOCK_OFFSET_MAX_MS, describeClockOffset } from '../../schemas/clock-offset.js';
 import type { Fault } from '../../schemas/fleet/fleet-health.js';
 import { type Fleet, hasFailoverManagers } from '../../schemas/fleet/machines.js';
 import { type MemberHealth, partTitle } from '../../schemas/fleet/member-health.js';
@@ -6,8 +7,6 @@ import { type MemberHealth, partTitle } from '../../schemas/fleet/member-health.
 const MiB = 1_048_576;
 /** etcd allocates its log in files of 64 MB, one ahead, and exits if that fails. */
 const FREE_DISK_BYTES_MIN = 128 * MiB;
-/** Far above the error of the measurement, and below what makes tokens, leases and timestamps misbehave visibly. */
-const CLOCK_OFFSET_MAX_MS = 10_000;
 
 export type MemberRecords = ReadonlyMap<string, MemberHealth | undefined>;
 
@@ -73,8 +72,7 @@ function findClockFault({ machine, clockOffsetMs = 0 }: MemberHealth, others: re
   const offsetsMs = others.map((other) => clockOffsetMs - (other.clockOffsetMs ?? 0));
   const [offsetMs] = offsetsMs;
   if (offsetMs === undefined || offsetsMs.some((each) => Math.abs(each) <= CLOCK_OFFSET_MAX_MS)) return [];
-  const distance = `${Math.round(Math.abs(offsetMs) / 1000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'}`;
-  const message = `the clock of ${machine} is ${distance} that of ${others[0]!.machine}`;
+  const message = `the clock of ${machine} is ${describeClockOffset(offsetMs)} that of ${others[0]!.machine}`;
   return [{ machine, part: 'clock', message, fix: `synchronize the clock of ${machine} (timedatectl set-ntp true)` }];
 }
 

@@ -386,6 +386,7 @@ export class HostMembership {
       updatesIndexes: true,
       podRoutes: this.routes['pods'],
       routes: this.routes,
+      timeMs: this.dependencies.clock.now(),
       settings: this.dependencies.settings,
       lacksSubscriptions: this.dependencies.lacksSubscriptions?.(),
     };

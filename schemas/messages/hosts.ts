@@ -34,6 +34,8 @@ export interface HostAnnouncement {
   readonly updatesIndexes?: boolean;
   /** NATS has refused some of the host's subscriptions, so some of its shards get no requests. */
   readonly lacksSubscriptions?: boolean | undefined;
+  /** The host's wall clock, in milliseconds since 1970. Absent from earlier releases. */
+  readonly timeMs?: number;
   /** By flag: the settings that must match on all hosts. Absent from earlier releases. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
 }

@@ -11,6 +11,7 @@ export const problemReasons = {
   StoreServerDown: ['StoreServerDown', 'critical'],
   StoreRejectsWrites: ['StoreRejectsWrites', 'critical'],
   HostUnreachable: ['HostUnreachable', 'critical'],
+  HostClockSkew: ['HostClockSkew', 'warning'],
   DuplicateMachine: ['DuplicateMachine', 'critical'],
   NodeNotReady: ['KubeNodeNotReady', 'critical'],
   NodePressure: ['KubeNodePressure', 'critical'],

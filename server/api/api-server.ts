@@ -31,6 +31,7 @@ import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
 import { DenialReport } from '../../runtime/writes/denial-report.js';
+import type { HostClockOffset } from '../../schemas/clock-offset.js';
 import type { NodeLinkProtocol } from '../../schemas/messages/node-link.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
@@ -61,6 +62,7 @@ export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
   readonly certificates: ClusterCertificates;
   readonly healthChecks?: readonly HealthCheck[];
+  readonly findClockOffsets?: (() => readonly HostClockOffset[]) | undefined;
   readonly authorization?: Authorization | undefined;
   readonly controls?: AccessControls;
   readonly goawayChance?: number | undefined;
@@ -164,6 +166,7 @@ export class ApiServerFactory {
       ...streams,
       aggregation,
       healthChecks,
+      findClockOffsets: access.findClockOffsets,
     };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;

@@ -29,6 +29,7 @@ import { retryUntilAvailable } from './connections.js';
 import { onCaChange } from './ca-watcher.js';
 import { gatewayChecks } from '../api/health-checks.js';
 import { HostAnnouncements } from '../api/host-announcements.js';
+import { HostClocks } from '../api/host-clocks.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS } from '../wiring/wiring-ports.js';
 
@@ -71,7 +72,10 @@ export class ClusterGateway {
     const hosts = new HostAnnouncements(this.ports.bus, context.clock);
     context.cleanups.push(() => hosts.stop());
     const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches, hosts });
-    const served = await this.api.serve({ ...facts, healthChecks, ensure }, context.cleanups);
+    const clocks = new HostClocks(this.ports.bus, context.clock);
+    context.cleanups.push(() => clocks.stop());
+    const findClockOffsets = () => clocks.findOffsets();
+    const served = await this.api.serve({ ...facts, healthChecks, findClockOffsets, ensure }, context.cleanups);
     void ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
     const { server, url, port } = served;
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.

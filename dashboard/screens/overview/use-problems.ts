@@ -12,6 +12,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   StoreServerDown: 'Store server down',
   StoreRejectsWrites: 'Store rejects writes',
   HostUnreachable: 'Host unreachable',
+  HostClockSkew: 'Clocks differ',
   DuplicateMachine: 'Duplicate machine',
   NodeNotReady: 'Node not ready',
   NodePressure: 'Node under pressure',

@@ -1,5 +1,6 @@
 /** Applies the rules to the caches. It does nothing between searches, and parses only objects that have changed. */
 import type { Bus } from '../../../bus/bus.js';
+import type { HostClockOffset } from '../../../schemas/clock-offset.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { keyOf, type Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -13,6 +14,7 @@ import { findUncoveredData } from './coverage-findings.js';
 import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
 import { findFleetFaults } from './fleet-health-reports.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
+import { reportClockOffsets } from './host-clock-reports.js';
 import { findFailingOperators } from './operator-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
@@ -33,6 +35,7 @@ export interface ProblemFinderDependencies extends ContainmentSources {
   /** Without it, volumes are not measured. */
   readonly bus?: Pick<Bus, 'openStream'> | undefined;
   readonly findHostFailure?: FindHostFailure | undefined;
+  readonly findClockOffsets?: (() => readonly HostClockOffset[]) | undefined;
 }
 
 /** Parsing this many objects takes about 10 ms, after which other requests get their turn. */
@@ -132,7 +135,8 @@ export class ProblemFinder {
       await this.#storeServers.findUnreachable(scope, nowMs),
     ];
     const all = ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
-    return [...all, ...(await findUnreachableHosts(this.deps.findHostFailure, scope, nowMs))];
+    const clocks = await reportClockOffsets(this.deps.findClockOffsets?.() ?? [], scope, nowMs);
+    return [...all, ...clocks, ...(await findUnreachableHosts(this.deps.findHostFailure, scope, nowMs))];
   }
 
   /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */
