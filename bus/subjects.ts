@@ -93,6 +93,9 @@ export const apiCallsSubject = queueSubject('api-calls');
 /** Host → any one gateway: a connection to a node's kubelet port. */
 export const kubeletCallsSubject = queueSubject('kubelet-calls');
 
+/** Host → all hosts and gateways: which encryption keys they have. Gateways may answer hosts only under `queue`. */
+export const encryptionKeysSubject = queueSubject('encryption-keys');
+
 /** Host → hosts: the nodes from which it recently received heartbeats (schemas/messages/node-link.ts). */
 export const heartbeatsSubject = 'heartbeats';
 

@@ -18,8 +18,6 @@ const FOREIGN_AFTER_MS = 2 * limits.leaseTtlMs;
 
 export class JoinCheck {
   readonly #heard = new Map<string, HostAnnouncement>();
-  /** When each host was last heard, unless it is leaving. */
-  readonly #stayingMs = new Map<string, number>();
   readonly #subscription: Subscription;
   readonly #startedMs: number;
   #heardMs = 0;
@@ -35,15 +33,7 @@ export class JoinCheck {
       if (message.kind !== 'announced') return;
       this.#heard.set(message.host, message);
       this.#heardMs = clock.monotonic();
-      if (message.isLeaving) this.#stayingMs.delete(message.host);
-      else this.#stayingMs.set(message.host, this.#heardMs);
     });
-  }
-
-  async hasPeers(name: string): Promise<boolean> {
-    await this.#listenUntil(this.#startedMs + LISTEN_MS);
-    const sinceMs = this.clock.monotonic() - FOREIGN_AFTER_MS;
-    return [...this.#stayingMs].some(([host, heardMs]) => host !== name && heardMs > sinceMs);
   }
 
   /**

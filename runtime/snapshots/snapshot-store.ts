@@ -308,6 +308,9 @@ export interface SnapshotStore {
    */
   kmsError?(): string | undefined;
 
+  /** The keys with which this process can decrypt. Absent without encryption. */
+  decryptionKeys?(): readonly KeyIdentity[];
+
   /**
    * Returns why the store rejects some writes although it can be read, one line for each cause. The lines have no
    * details, because anonymous clients see them.
@@ -356,4 +359,10 @@ export interface SnapshotStore {
 
   /** Flushes pending writes and releases the lock. */
   close(): Promise<void>;
+}
+
+/** Identifies an encryption key without revealing it, so that it can be stored and sent. */
+export interface KeyIdentity {
+  readonly prefix: string;
+  readonly fingerprint: string;
 }

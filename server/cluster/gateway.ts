@@ -13,6 +13,7 @@ import { parseServiceRangeFlag, loadServiceRange } from '../control-plane/servic
 import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { loadGatewayCertificates, openServiceAccountTokens } from './cluster-certificates.js';
 import { openBus, retryUntilAvailable } from './connections.js';
+import { servePeerKeys } from './peer-keys.js';
 import { followLayout, openStore } from './store-connections.js';
 import { BoundObjectChecker } from '../auth/bound-objects.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
@@ -87,6 +88,8 @@ export async function startGateway(
   const bus = tracing?.traceBus(untraced) ?? untraced;
   const store = await openStore(options, { incarnation: name, readOnly: true }, context);
   context.cleanups.push(() => store.close());
+  const keyQueries = servePeerKeys(nats, identity, store);
+  context.cleanups.push(() => keyQueries.unsubscribe());
   const layout = await followLayout(store, context);
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);

@@ -3,6 +3,7 @@ import { FollowedFile } from '../../runtime/process/followed-file.js';
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
 import { type LayoutRecord, ShardLayout } from '../../runtime/shards/shard-layout.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
+import type { EncryptionPorts } from '../../runtime/snapshots/encryption/open-encryption.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { StoreRoute } from '../../runtime/snapshots/redis/store-route.js';
 import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
@@ -17,7 +18,7 @@ export async function openStore(
   options: ClusterOptions,
   context: { readonly incarnation: string; readonly readOnly?: boolean },
   ports: ProcessPorts,
-  hasPeers?: () => Promise<boolean>,
+  findPeerKeys?: EncryptionPorts['findPeerKeys'],
 ): Promise<RedisStore> {
   const settings = storeSettings(options);
   const { clock, random, logger } = ports;
@@ -41,7 +42,7 @@ export async function openStore(
   try {
     store = await retryUntilAvailable(ports, () => routeWhenNeeded(home, route, clock));
     return await retryUntilAvailable(ports, () =>
-      encryption.wrap(store, { clock, random, logger, readOnly, hasPeers }),
+      encryption.wrap(store, { clock, random, logger, readOnly, findPeerKeys }),
     );
   } catch (error) {
     await store.close();

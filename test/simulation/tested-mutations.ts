@@ -504,7 +504,7 @@ export const testedMutations: readonly TestedMutation[] = [
     name: 'a host encrypts with a key that the running hosts lack',
     module: 'runtime/snapshots/encryption/recorded-keys.js',
     test: 'unit/runtime/snapshots/encryption/open-encryption',
-    find: 'ring.writers.every(isKnown)',
+    find: 'peers.every(canDecrypt)',
     replace: 'true',
   },
   {

@@ -47,6 +47,7 @@ function writeOverrides(store: SnapshotStore, keys: KeySource): Overrides {
     commit: (type, entries) => store.commit(type, encrypt(type, entries)),
     commitAll: (batches) => store.commitAll(new Map([...batches].map(([type, all]) => [type, encrypt(type, all)]))),
     kmsError: () => keys.kmsError,
+    decryptionKeys: () => keys.ring.readers,
     writeBlocker: (type) => keys.ring.writeBlocker(type),
     async isOutdated(type, key) {
       if (!keys.ring.isNamed(type)) return false;

@@ -4,7 +4,7 @@
  */
 import { createHmac } from 'node:crypto';
 import type { Random } from '../../process/random.js';
-import { StoreUnusableError } from '../snapshot-store.js';
+import { type KeyIdentity, StoreUnusableError } from '../snapshot-store.js';
 import { type Cipher, createCipher } from './ciphers.js';
 import type { EncryptionProvider, EncryptionRule } from './encryption-configuration.js';
 import { matchesResource } from './resource-names.js';
@@ -25,12 +25,6 @@ export class MissingKeyError extends Error {
   ) {
     super(`${context} is encrypted with ${key}, which is not in this process's encryption configuration`);
   }
-}
-
-/** Identifies a key without revealing it, so that it can be stored. */
-export interface KeyIdentity {
-  readonly prefix: string;
-  readonly fingerprint: string;
 }
 
 interface RingKey extends KeyIdentity {
@@ -62,15 +56,19 @@ export class KeyRing {
 
   private constructor(
     private readonly rules: readonly RingRule[],
-    /** Keys from this process's earlier configurations, for entries that are still in the change log. */
+    /** Keys that only decrypt: of earlier configurations, for the change log, and of one that cannot be used yet. */
     private readonly old: readonly RingKey[],
   ) {}
 
   /** Creates a ring. The keys of the previous ring, `before`, remain available for decryption. */
   static async of(rules: readonly EncryptionRule[], random: Random, before?: KeyRing): Promise<KeyRing> {
     const made = await Promise.all(rules.map((rule) => ringRule(rule, random)));
-    const kept = new Map(before?.all.map((key) => [key.fingerprint, key]));
-    return new KeyRing(made, [...kept.values()]);
+    return new KeyRing(made, distinct(before?.all ?? []));
+  }
+
+  /** Returns a ring that encrypts like this one, and also decrypts with the keys of `other`. */
+  withReadersOf(other: KeyRing): KeyRing {
+    return new KeyRing(this.rules, distinct([...this.old, ...other.all]));
   }
 
   private get all(): readonly RingKey[] {
@@ -79,7 +77,12 @@ export class KeyRing {
 
   /** Identifies the keys of the current configuration. */
   get identities(): readonly KeyIdentity[] {
-    return this.rules.flatMap(({ keys }) => keys).map(({ prefix, fingerprint }) => ({ prefix, fingerprint }));
+    return this.rules.flatMap(({ keys }) => keys).map(identityOf);
+  }
+
+  /** Identifies all keys that can decrypt. */
+  get readers(): readonly KeyIdentity[] {
+    return distinct(this.all).map(identityOf);
   }
 
   /** The keys that encrypt. */
@@ -146,6 +149,12 @@ export class KeyRing {
     return found;
   }
 }
+
+const identityOf = ({ prefix, fingerprint }: KeyIdentity): KeyIdentity => ({ prefix, fingerprint });
+
+const distinct = (keys: readonly RingKey[]): RingKey[] => [
+  ...new Map(keys.map((key) => [key.fingerprint, key])).values(),
+];
 
 const startsWith = (bytes: Uint8Array, { start }: RingKey): boolean => start.equals(bytes.subarray(0, start.length));
 

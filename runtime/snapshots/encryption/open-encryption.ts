@@ -8,7 +8,7 @@ import type { Random } from '../../process/random.js';
 import type { SnapshotStore } from '../snapshot-store.js';
 import { encryptedStore } from './encrypted-store.js';
 import type { EncryptionRule } from './encryption-configuration.js';
-import { assertOthersCanDecrypt, checkRecordedKeys, recordKeys } from './recorded-keys.js';
+import { assertOthersCanDecrypt, checkRecordedKeys, type PeerKeys, recordKeys } from './recorded-keys.js';
 import { KeyRing, type MissingKeyError } from './key-ring.js';
 import type { KeyServices, OpenKeyService } from './kms/key-services.js';
 import { reencryptRecords } from './secret-records.js';
@@ -27,8 +27,8 @@ export interface EncryptionPorts {
   readonly logger: Logger;
   /** If true, the store's records are not updated. */
   readonly readOnly?: boolean;
-  /** Whether other hosts are running on the store. */
-  readonly hasPeers?: (() => Promise<boolean>) | undefined;
+  /** Asks the running hosts and gateways for their keys. */
+  readonly findPeerKeys?: (() => Promise<readonly PeerKeys[]>) | undefined;
   /** Overrides how a KMS plugin is reached. The default is gRPC on its socket. */
   readonly keyService?: OpenKeyService;
 }
@@ -89,7 +89,7 @@ class Encryption {
     this.#text = file?.read() ?? '';
     const ring = await this.#createRing(file?.parse(this.#text) ?? []);
     await checkRecordedKeys(store, ring, file?.name, ports.readOnly);
-    if (ring.writers.length > 0 && (await ports.hasPeers?.())) await assertOthersCanDecrypt(store, ring);
+    await this.#assertPeersCanDecrypt(ring);
     await this.#use(ring);
     if (file) this.#scheduleReload(file);
   }
@@ -103,6 +103,14 @@ class Encryption {
       known = await this.#services.resolve(rules);
     }
     return KeyRing.of(known, ports.random, this.#ring);
+  }
+
+  /** Checks the keys with which this process would start to encrypt. Throws StoreUnavailableError. */
+  async #assertPeersCanDecrypt(ring: KeyRing): Promise<void> {
+    const { findPeerKeys } = this.ports;
+    const inUse = new Set(this.#ring?.writers.map(({ fingerprint }) => fingerprint));
+    const fresh = ring.writers.filter(({ fingerprint }) => !inUse.has(fingerprint));
+    if (findPeerKeys && fresh.length > 0) await assertOthersCanDecrypt(this.store, fresh, await findPeerKeys());
   }
 
   /** Switches to a ring. Its keys are recorded in the store before they encrypt anything. */
@@ -125,13 +133,18 @@ class Encryption {
   async #reload(file: EncryptionFile): Promise<void> {
     const { logger } = this.ports;
     try {
+      // Also while a changed file cannot be used, because writes stop if the KMS is not checked.
+      if (await this.#services?.refresh()) await this.#use(await this.#createRing(file.parse(this.#text)));
       const text = file.read();
       if (text === this.#text) {
-        if (await this.#services?.refresh()) await this.#use(await this.#createRing(file.parse(text)));
         this.#lastError = '';
         return;
       }
-      await this.#use(await this.#createRing(file.parse(text)));
+      const ring = await this.#createRing(file.parse(text));
+      // Otherwise hosts that get the same new file would wait for each other forever.
+      this.#ring = this.ring.withReadersOf(ring);
+      await this.#assertPeersCanDecrypt(ring);
+      await this.#use(ring);
       this.#text = text;
       this.#lastError = '';
       logger.info({ file: file.name }, 'reloaded the encryption configuration');

@@ -2,9 +2,9 @@
  * Records in the store which keys may have encrypted its data, so that a missing key is detected at startup, before
  * anything is served or written.
  */
-import { type SnapshotStore, StoreUnavailableError, StoreUnusableError } from '../snapshot-store.js';
+import { type KeyIdentity, type SnapshotStore, StoreUnavailableError, StoreUnusableError } from '../snapshot-store.js';
 import { keysRecord } from './is-encrypted.js';
-import type { KeyRing, KeyIdentity } from './key-ring.js';
+import type { KeyRing } from './key-ring.js';
 import { secretRecords } from './secret-records.js';
 
 const namedMax = 3;
@@ -28,17 +28,32 @@ export async function recordKeys(store: SnapshotStore, keys: readonly KeyIdentit
   if (fresh.length > 0) await write(store, [...recorded, ...fresh]);
 }
 
+/** A running host or gateway. */
+export interface PeerKeys {
+  /** Its role and name, such as `gateway m1`. */
+  readonly process: string;
+  /** The keys with which it can decrypt. Absent for a host that has not answered, such as one of an earlier release. */
+  readonly keys?: readonly KeyIdentity[];
+}
+
 /**
- * Call while other hosts run. They cannot have a key that no host has ever recorded. A KMS key that has been rotated is
- * no obstacle, because they fetch it from the KMS. Throws StoreUnavailableError.
+ * A host that has not answered cannot have a key that no host has ever recorded. A KMS key that has been rotated is no
+ * obstacle, because the others fetch it from the KMS. Throws StoreUnavailableError.
  */
-export async function assertOthersCanDecrypt(store: SnapshotStore, ring: KeyRing): Promise<void> {
+export async function assertOthersCanDecrypt(
+  store: SnapshotStore,
+  writers: readonly KeyIdentity[],
+  peers: readonly PeerKeys[],
+): Promise<void> {
   const recorded = await readRecordedKeys(store);
-  const isKnown = (key: KeyIdentity): boolean =>
-    recorded.some((known) => isSame(key, known) || [key, known].every(({ prefix }) => prefix.includes(':kms:')));
-  if (ring.writers.every(isKnown)) return;
+  const canDecrypt = ({ keys = recorded }: PeerKeys): boolean =>
+    writers.every((key) =>
+      keys.some((known) => isSame(key, known) || [key, known].every(({ prefix }) => prefix.includes(':kms:'))),
+    );
+  if (peers.every(canDecrypt)) return;
+  const names = peers.flatMap((peer) => (canDecrypt(peer) ? [] : peer.process)).sort();
   throw new StoreUnavailableError(
-    'the running hosts could not read what this --encryption-config encrypts: first list its key second on all hosts and gateways, or stop them all',
+    `${names.join(', ')} could not read what this --encryption-config encrypts: first list its key second on all hosts and gateways, or stop them all`,
   );
 }
 

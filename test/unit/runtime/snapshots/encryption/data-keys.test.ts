@@ -59,7 +59,7 @@ function started(t: ExecutionContext) {
     }
   };
   const storedText = async (name: string) => text((await raw.get('secrets', name))?.bytes) ?? '';
-  return { raw, service, open, later, storedText };
+  return { raw, service, file, open, later, storedText };
 }
 
 test('the KMS decrypts the data keys, and is not called for each object', async (t) => {
@@ -122,4 +122,14 @@ test('after a KMS key rotation, all processes can read with the new key before a
   const b = await store.get('secrets', 'b');
   await revisionOf(store, put(token, 'b', b!.revision, 'two'), 'secrets');
   t.is(text((await (await open()).get('secrets', 'a'))?.bytes), 'one');
+});
+
+test('encrypted writes continue while a changed file cannot be used', async (t) => {
+  const { file, open, later } = started(t);
+  const store: SnapshotStore = await open();
+  file.read = () => {
+    throw new Error('failed to read FILE');
+  };
+  await later(200_000);
+  t.is(store.writeBlocker?.('secrets'), undefined);
 });

@@ -8,6 +8,7 @@ import type {
 } from '../../../../../runtime/snapshots/encryption/encryption-configuration.js';
 import { isEncrypted } from '../../../../../runtime/snapshots/encryption/is-encrypted.js';
 import { openEncryption } from '../../../../../runtime/snapshots/encryption/open-encryption.js';
+import type { PeerKeys } from '../../../../../runtime/snapshots/encryption/recorded-keys.js';
 import { MemoryStore } from '../../../../../runtime/snapshots/memory-store.js';
 import { type SnapshotStore, StoreUnusableError } from '../../../../../runtime/snapshots/snapshot-store.js';
 import { loadAll, owned, put, revisionOf, text } from '../../../../contract/store-entries.js';
@@ -31,17 +32,18 @@ class Stage {
   readonly clock = new ManualClock();
   readonly raw = new MemoryStore({ clock: this.clock, turn: new SystemTurn(), incarnation: 'a' });
   text = '';
+  peers = (): readonly PeerKeys[] => [];
   readonly warnings: string[] = [];
 
   constructor(t: ExecutionContext) {
     t.teardown(() => this.raw.close());
   }
 
-  start(keys?: string, hasPeers = false): Promise<SnapshotStore> {
+  start(keys?: string): Promise<SnapshotStore> {
     this.text = keys ?? '';
     const file = { name: 'FILE', read: () => this.text, parse: rulesOf };
     const ports = {
-      hasPeers: async () => hasPeers,
+      findPeerKeys: async () => this.peers(),
       clock: this.clock,
       random: new SystemRandom(),
       logger: { ...silentLogger, warn: (_: object, message: string) => void this.warnings.push(message) },
@@ -144,9 +146,37 @@ test('a configuration that becomes invalid at runtime is ignored, with one warni
 
 test('a host does not encrypt with a key that the running hosts lack', async (t) => {
   const stage = new Stage(t);
-  const refusal = { message: /running hosts could not read/ };
-  await t.throwsAsync(stage.start('key1', true), refusal);
+  stage.peers = () => [{ process: 'host old' }];
+  const refusal = { message: /^host old could not read/ };
+  await t.throwsAsync(stage.start('key1'), refusal);
   t.false(await isEncrypted(stage.raw));
-  for (const step of ['- key1', 'key1 -', 'key1 key2', 'key2 key1']) await stage.start(step, true);
-  await t.throwsAsync(stage.start('key3 key2 key1', true), refusal);
+  for (const step of ['- key1', 'key1 -', 'key1 key2', 'key2 key1']) await stage.start(step);
+  await t.throwsAsync(stage.start('key3 key2 key1'), refusal);
+});
+
+const answerOf = (process: string, store: SnapshotStore): PeerKeys => ({ process, keys: store.decryptionKeys!() });
+
+test('a host does not encrypt with a key that other hosts have recorded, but a gateway lacks', async (t) => {
+  const stage = new Stage(t);
+  const host = await stage.start('- key1');
+  stage.peers = () => [answerOf('host a', host), { process: 'gateway g', keys: [] }];
+  await t.throwsAsync(stage.start('key1 -'), { message: /^gateway g could not read/ });
+});
+
+test('a reloaded key decrypts at once, and encrypts only when all other processes have it', async (t) => {
+  const stage = new Stage(t);
+  const stores = [await stage.start('key1'), await stage.start('key1')];
+  const token = await owned(stage.raw, 'a', 0, 'secrets');
+  const hosts = (): PeerKeys[] => stores.map((store, index) => answerOf(`host ${index}`, store));
+  const gateway = answerOf('gateway g', stores[0]!);
+  stage.peers = () => [...hosts(), gateway];
+  stage.text = 'key2 key1';
+  await stage.later();
+  await revisionOf(stores[0]!, put(token, 'a', 0), 'secrets');
+  t.is(await stage.keyOf('a'), 'key1');
+  t.is(stage.warnings.length, 2);
+  stage.peers = hosts;
+  await stage.later();
+  await revisionOf(stores[0]!, put(token, 'b', 0), 'secrets');
+  t.is(await stage.keyOf('b'), 'key2');
 });
