@@ -93,6 +93,8 @@ const condition = {
   lastTransitionTime: { type: 'string', format: 'date-time' },
 };
 
+const pendingObject = object({ object: string, reason: string, message: string, stage: string });
+
 const placementStatus = {
   // Tools that wait for readiness treat an object without observedGeneration as ready.
   observedGeneration: { ...integer, default: -1 },
@@ -100,7 +102,8 @@ const placementStatus = {
   reachableClusters: integer,
   objects: integer,
   readyObjects: integer,
-  pending: list(object({ object: string, reason: string, message: string, stage: string })),
+  pending: list(pendingObject),
+  releases: list(object({ name: string, recordUid: string, pending: pendingObject })),
   stages: list(object({ name: string, clusters: integer, reachableClusters: integer })),
   conditions: list(object(condition, ['type', 'status'])),
 };
@@ -172,4 +175,4 @@ const allocation = definitionOf(
   { spec: object(allocationSpec, ['type', 'uid', 'placement', 'mode', 'clusters']), status: anyObject },
 );
 
-export const placementDefinitions: readonly CustomResourceDefinition[] = [withSchemaRevision(1, placement), allocation];
+export const placementDefinitions: readonly CustomResourceDefinition[] = [withSchemaRevision(2, placement), allocation];

@@ -64,6 +64,15 @@ export interface PendingObject extends PlacementProblem {
   readonly stage?: string;
 }
 
+/** A deployed revision of a Helm release in the namespace. */
+export interface PlacementRelease {
+  readonly name: string;
+  /** The UID of the revision's Secret. Its number would repeat after an uninstallation. */
+  readonly recordUid: string;
+  /** The first of its objects that the members have not accepted. They need not be ready. */
+  readonly pending?: PendingObject;
+}
+
 export interface PlacementStage {
   /** Empty for the members without the label. */
   readonly name: string;
@@ -79,6 +88,8 @@ export interface PlacementStatus {
   readonly readyObjects?: number;
   /** The first few objects that are not ready. */
   readonly pending?: readonly PendingObject[];
+  /** A revision is listed once all its objects have been examined. */
+  readonly releases?: readonly PlacementRelease[];
   /** The first stages of `rollout.stagesBy`, in order. */
   readonly stages?: readonly PlacementStage[];
   readonly conditions?: readonly Condition[];

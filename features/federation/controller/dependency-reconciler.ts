@@ -49,10 +49,8 @@ export class DependencyReconciler {
     const scaling = this.#scalingOf(source);
     const isSent = (name: string) => !scaling || (!scaling.isAtHub && (scaling.members.has(name) || works.has(name)));
     const targets = this.#targetsOf(state, isSent);
-    await inBatches(
-      workWritesOf(state, targets, (work) => !scaling?.isAtHub && this.#isKept(state, work)),
-      (write) => write(client),
-    );
+    const writes = workWritesOf(state, targets, (work) => !scaling?.isAtHub && this.#isKept(state, work));
+    await inBatches(writes, (write) => write(client));
     const members = Array.from(targets.keys(), (name) => scope.recipients.get(name)!);
     const active = members.filter(({ isActive }) => isActive).map(({ name }) => name);
     const behind = active.filter((name) => {
@@ -72,7 +70,7 @@ export class DependencyReconciler {
       return { problems, progress: 'its target runs in no member' };
     if (members.length > 0 && active.length === 0) return { problems, progress: 'no member is reachable' };
     const progress = behind.length > 0 ? `waiting for ${listNames(behind)}${retryNoteOf(reported)}` : undefined;
-    return { problems, progress };
+    return { problems, progress, ...(writes.length > 0 && { isAccepted: false }) };
   }
 
   /** A member that the namespace no longer permits may keep the Service's pods, and only its export reports that. */

@@ -3,7 +3,7 @@ import { again, type ControllerContext, done, type Outcome } from '../../../runt
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { CLUSTER_PROFILE_TYPE, profileKeyOf } from '../../../schemas/federation/cluster-profile.js';
 import { isFederated } from '../../../schemas/federation/federated-namespace.js';
-import { PLACEMENT_TYPE } from '../../../schemas/federation/placement.js';
+import { type Placement, PLACEMENT_TYPE, resolveKind } from '../../../schemas/federation/placement.js';
 import { workloadClassOfKind } from '../../../schemas/federation/propagated-types.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -29,6 +29,7 @@ import { type Scope, scopeOf } from './scope.js';
 import { hasCreatedPods } from './status/member-progress.js';
 import { ObjectReporter } from './status/object-reporter.js';
 import { PlacementReports } from './status/placement-reports.js';
+import { ReleaseChecks } from './status/release-checks.js';
 import { writeStatus } from './status/write-status.js';
 import { Triggers } from './triggers.js';
 import { removalCauseOf, reportWithdrawn } from './withdrawal.js';
@@ -47,6 +48,7 @@ export class Hub {
   readonly #sizes = new Map<string, number>();
   readonly #running = new Set<string>();
   readonly #reporter: ObjectReporter;
+  readonly #releases: ReleaseChecks;
   #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
 
   constructor(
@@ -59,7 +61,10 @@ export class Hub {
     const auctions = (this.#auctions = new Auctions(bids, clock));
     const timers = new FailoverTimers(views, clock);
     const [reports, sizes, running] = [this.#reports, this.#sizes, this.#running];
-    this.#reporter = new ObjectReporter(reports, context.events, (home) => this.#triggers.enqueuePlacements(home));
+    const enqueuePlacements = (namespace: string): void => this.#triggers.enqueuePlacements(namespace);
+    const listFresh = (placement: Placement): Promise<string[]> => this.#listFresh(placement);
+    this.#releases = new ReleaseChecks(context, kinds, { listFresh, enqueuePlacements });
+    this.#reporter = new ObjectReporter(reports, this.#releases, context.events, enqueuePlacements);
     const { pending } = this.#reporter;
     this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending, running });
     this.#workloads = new WorkloadReconciler({ views, auctions, timers, clock, storeGenerationOf });
@@ -85,7 +90,11 @@ export class Hub {
     for (const name of named) this.#triggers.follow(name);
     for (const type of types) this.#triggers.followObjects(type);
     this.#triggers.noticeKinds();
-    if (!named.includes('allocations')) return;
+    if (named.includes('allocations')) this.#expectReservations();
+    await this.#releases.open();
+  }
+
+  #expectReservations(): void {
     for (const { metadata, spec } of this.#views.all('allocations')) {
       const id = idOf(spec.type, keyOf(metadata.namespace, metadata.ownerReferences?.[0]?.name ?? ''));
       const works = new Map(this.#views.by('works', 'source', id).map((work) => [work.member, work]));
@@ -99,6 +108,7 @@ export class Hub {
     const { type, key, namespace } = addressOf(id);
     this.#views.assertComplete(type === 'namespaces' ? key : namespace);
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
+    this.#releases.begin(id);
     const source = await this.#sources.read(id, client);
     await this.#forgetDeparted(id, client);
     const allWorks = this.#views.by('works', 'source', id).filter(({ member }) => this.#views.member(member));
@@ -176,10 +186,27 @@ export class Hub {
 
   async #reportPlacement(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const placement = this.#views.get('placements', key);
-    if (!placement) return done;
+    if (!placement) {
+      this.#releases.forget(key);
+      return done;
+    }
     const members = [...this.#views.selectedBy(placement).values()];
-    const status = this.#reports.statusOf(placement, members, formatTime(this.context.clock.now()));
+    const now = formatTime(this.context.clock.now());
+    const status = this.#reports.statusOf(placement, members, now, this.#releases.checkedOf(placement));
     if (status) await writeStatus(client, this.deps.kinds.byType(PLACEMENT_TYPE)!, placement, { ...placement, status });
+    await this.#releases.start(placement);
     return done;
+  }
+
+  async #listFresh({ metadata, spec }: Placement): Promise<string[]> {
+    const views = [...this.#views.objects];
+    await inBatches(views, ([, view]) => view.fresh());
+    const clusterScoped = (spec.clusterResources ?? []).flatMap((reference) => {
+      const kind = resolveKind(this.deps.kinds.stored, reference);
+      return kind ? [idOf(kind.type, reference.name)] : [];
+    });
+    const idsIn = ([type, view]: (typeof views)[number]): string[] =>
+      Array.from(view.by('namespace', metadata.namespace!), ({ key }) => idOf(type, key));
+    return [...views.flatMap(idsIn), ...clusterScoped];
   }
 }

@@ -23,6 +23,8 @@ export interface ObjectResult {
   readonly problems: readonly PlacementProblem[];
   /** Describes what is not ready yet. Undefined if the object is ready in all reachable members. */
   readonly progress: string | undefined;
+  /** Whether the members have accepted the current version, ready or not. By default, only a ready object is accepted. */
+  readonly isAccepted?: boolean | undefined;
   readonly stage?: string | undefined;
   readonly recheckMs?: number;
 }
@@ -31,6 +33,14 @@ export function renderFor(renderer: Renderer, { labels }: Member): Rendered | un
   const result = renderer.render(labels);
   return 'error' in result ? undefined : result;
 }
+
+/** False if there is no member, or if one is unreachable. */
+export const isAcceptedBy = ({ renderer, works }: ObjectState, members: readonly Member[]): boolean =>
+  members.length > 0 &&
+  members.every((member) => {
+    const work = works.get(member.name);
+    return member.isActive && work?.isApplied && work.revision === renderFor(renderer, member)?.revision;
+  });
 
 /** A Work without a target is removed unless `isKept`. That of an earlier object is removed before its successor's. */
 export function workWritesOf(

@@ -8,7 +8,7 @@ import { formatTime } from '../../../schemas/meta/time.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
 import { hasFinished } from './allocation/place-whole.js';
 import type { Member } from './members.js';
-import { deliveryProblems, type ObjectResult, type ObjectState, retryNoteOf } from './object-plan.js';
+import { deliveryProblems, isAcceptedBy, type ObjectResult, type ObjectState, retryNoteOf } from './object-plan.js';
 import { listNames, problemOf } from './problems.js';
 import { cronJobStatusOf, jobStatusOf } from './sites/batch-status.js';
 import { conditionIn, countOf } from './status/member-progress.js';
@@ -113,5 +113,7 @@ export async function reportDuplicatedBatch(
   const isLate = hasFinished(state.source, undefined);
   const behind = namesOf((member) => !isFinished(member) && (isLate || !works.get(member.name)?.isApplied));
   const note = retryNoteOf(behind.flatMap((name) => works.get(name) ?? []));
-  return { problems, progress: behind.length > 0 ? `waiting for ${listNames(behind)}${note}` : undefined };
+  const unfinished = counted.filter((member) => !isFinished(member));
+  const isAccepted = unfinished.length === 0 || isAcceptedBy(state, unfinished);
+  return { problems, progress: behind.length > 0 ? `waiting for ${listNames(behind)}${note}` : undefined, isAccepted };
 }

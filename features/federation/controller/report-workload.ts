@@ -13,6 +13,7 @@ import type { HubViews } from './hub-views.js';
 import type { Member } from './members.js';
 import {
   deliveryProblems,
+  isAcceptedBy,
   type ObjectResult,
   type ObjectState,
   renderFor,
@@ -115,8 +116,8 @@ export async function reportWorkload(
   const { type, kind, object } = state.source;
   const { views, memory, client, stage } = context;
   if (type.endsWith('.batch') && assignment.mode === 'Duplicate' && assignment.members.length > 0) {
-    const { problems, progress } = await reportDuplicatedBatch(state, assignment.members, client, context.clock.now());
-    return { problems: [...context.problems, ...problems], progress, stage, recheckMs: memory.recheckMs };
+    const result = await reportDuplicatedBatch(state, assignment.members, client, context.clock.now());
+    return { ...result, problems: [...context.problems, ...result.problems], stage, recheckMs: memory.recheckMs };
   }
   const report = reportOf(state, assignment, context);
   const active = assignment.members.flatMap(({ name, isActive }) => (isActive && state.works.get(name)) || []);
@@ -139,5 +140,9 @@ export async function reportWorkload(
   const progress = report.isComplete
     ? undefined
     : `${stage ? `stage ${stage}: ` : ''}${described}${retryNoteOf(active)}`;
-  return { problems: [...report.problems, ...invalid], progress, stage, recheckMs: memory.recheckMs };
+  const reachable = assignment.members.filter(({ isActive }) => isActive);
+  // `report.members` also has the unreachable members that no other stands in for.
+  const isPlaced = report.unplaced === 0 && reachable.length === report.members.length;
+  const isAccepted = report.isComplete || (isPlaced && isAcceptedBy(state, reachable));
+  return { problems: [...report.problems, ...invalid], progress, isAccepted, stage, recheckMs: memory.recheckMs };
 }

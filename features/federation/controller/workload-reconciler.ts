@@ -75,7 +75,8 @@ export class WorkloadReconciler {
         (write) => write(client),
       );
       const members = Array.from(works.keys(), (name) => views.member(name)!);
-      return reportWorkload(state, { mode, shares, members, isAutoscaled: false }, { ...report, problems: [] });
+      const kept = { mode, shares, members, isAutoscaled: false };
+      return { ...(await reportWorkload(state, kept, { ...report, problems: [] })), isAccepted: false };
     }
     const isJob = source.type === 'jobs.batch';
     const policy = mode === 'Whole' || isJob ? undefined : placement.spec.rollout;
@@ -129,12 +130,12 @@ export class WorkloadReconciler {
     const isKept = (isJob && mode === 'Duplicate') || awaitsReplacement(workload, assignment);
     const leaving = mode === 'Duplicate' ? [...works.keys()].filter((name) => !targets.has(name)) : [];
     const held = this.#hold(workload, leaving, isKept);
-    await inBatches(
-      workWritesOf(state, targets, ({ member }) => isKept || held.has(member)),
-      (write) => write(client),
-    );
+    const writes = workWritesOf(state, targets, ({ member }) => isKept || held.has(member));
+    await inBatches(writes, (write) => write(client));
     const problems = [...(step?.problems ?? []), ...decision.problems, ...deselectionProblems(held)];
-    return reportWorkload(state, assignment, { ...report, problems, stage: step?.stage });
+    const result = await reportWorkload(state, assignment, { ...report, problems, stage: step?.stage });
+    // The result describes the Works before these writes, and a revision does not cover the replicas.
+    return writes.length > 0 ? { ...result, isAccepted: false } : result;
   }
 
   /** The deselected members that keep their duplicates for now, although the replacements are ready. */

@@ -20,7 +20,7 @@ import {
 import { delegate, hasFinalizer, setFinalizer, writeStatus } from './chart-requests.js';
 import { deployChart } from './deploy-chart.js';
 import { type HelmSlots, type Purpose, QUEUED_MS } from './helm-slots.js';
-import type { MemberRejections, Rejection } from './member-rejections.js';
+import type { MemberRejections } from './member-rejections.js';
 import { isManagedByChart, newestFirst, ReleaseHistory } from './release-history.js';
 import type { ReleaseLocks } from './release-locks.js';
 import { type SecretFacts, secretsView } from './secrets-view.js';
@@ -32,7 +32,6 @@ export type FindCharts = (index: 'release' | 'secret' | 'target', value: ObjectK
 /** Takes the place of the inputs' hash in the status of a failing uninstallation. */
 const UNINSTALL = 'uninstall';
 const SCHEMA_SKIPPED = "The values were not validated, because the chart's schema may refer to another file or a URL.";
-const UNREAD: Rejection = { ready: 'Unknown', message: "The namespace's Placements could not be read." };
 
 const purposeOf = ({ metadata }: HelmChart): Purpose =>
   metadata.namespace === 'kube-system' ? 'clusterChart' : 'chart';
@@ -56,11 +55,15 @@ export class ChartReconciler {
     if (chart.metadata.deletionTimestamp) return this.#finalize(chart, facts, client);
     const uninstalls = chart.spec.deletionPolicy === 'Uninstall';
     if (uninstalls !== hasFinalizer(chart)) return setFinalizer(chart, uninstalls, client);
-    const rejection = await this.rejections.find(releaseOfChart(chart), client);
+    const { namespace } = releaseOfChart(chart);
+    const deployed = facts.revisions.find(({ status }) => status === 'deployed');
+    const recordUid = deployed && secrets.get(keyOf(namespace, deployed.secretName))?.recordUid;
+    const rejection = await this.rejections.find(namespace, recordUid, client);
     const decision = decideChart(chart, { ...facts, rejection });
     if (decision.kind === 'report') {
       await writeStatus(chart, decision.status, client);
-      return decision.againMs ? again(decision.againMs) : done;
+      const againMs = decision.againMs ?? rejection?.retryMs;
+      return againMs ? again(againMs) : done;
     }
     const running = this.slots.tryAlone(releaseOfChart(chart), purposeOf(chart), () =>
       this.#deploy(chart, facts, client),
@@ -125,8 +128,8 @@ export class ChartReconciler {
       );
       const message = `Revision ${result.revision} is deployed.${keptNote(result.keptObjects)}`;
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
-      // A failure here must not repeat the deployment. The next reconcile looks again.
-      const rejection = await this.rejections.find(releaseOfChart(chart), client).catch(() => UNREAD);
+      // The new status causes another reconcile, which knows the revision's record.
+      const rejection = await this.rejections.find(releaseOfChart(chart).namespace, undefined, client);
       const ready = readinessOfDeployed(message, rejection);
       await writeStatus(current, statusWith(current, ready, clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);

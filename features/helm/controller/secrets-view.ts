@@ -8,6 +8,7 @@ import { type Revision, revisionOf } from './release-history.js';
 export interface SecretFacts {
   readonly release?: ObjectKey;
   readonly revision?: Revision;
+  readonly recordUid?: string;
   readonly writers?: string | undefined;
   /** Includes the UID, so that readers of a HelmChart's status cannot test guesses of the content. */
   readonly digest?: string;
@@ -18,7 +19,12 @@ export const secretsView: ViewSpec<SecretFacts> = {
   project(secret) {
     const { namespace, uid, labels } = secret.metadata;
     return labels?.['owner'] === 'helm' && labels['name']
-      ? { release: keyOf(namespace, labels['name']), revision: revisionOf(secret), writers: writersTextOf(secret) }
+      ? {
+          release: keyOf(namespace, labels['name']),
+          revision: revisionOf(secret),
+          recordUid: uid,
+          writers: writersTextOf(secret),
+        }
       : { digest: hashOf([uid, (secret as { data?: object }).data]) };
   },
   indexes: { release: ({ release }) => (release ? [release] : []) },

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import test, { type ExecutionContext } from 'ava';
-import { until, waitFor } from '../../harness/deadlines.js';
+import { waitFor } from '../../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../../harness/fixtures/helm-charts.js';
 import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
 import { HelmNamespace, helmPath, whyNoHelm } from './helm-cluster.js';
@@ -490,13 +490,10 @@ inNamespace(
     await inMember.ok('delete quota none');
     await ns.reaches(chart, 'Deployed');
     t.deepEqual(await new HelmNamespace(troupe!.kubeconfig, 'shop').history('app'), ['deployed']);
+    await ns.reaches(await ns.change('app', { values: { a: 2 } }), 'Deployed');
+    t.is(await new HelmNamespace(member.kubeconfig, 'shop').valueOf('app-map'), '{"a":2}');
     await troupe!.kubectl.ok('annotate clusterprofile eu -n troupe-federation troupe.dev/fenced=true');
-    // The Placement counts its members before it lists the objects that they lack.
-    const doubt = await until(
-      () => ns.reaches(chart, 'PlacementUnknown'),
-      ({ message }) => !message.endsWith('No member is reachable.'),
-    );
-    t.regex(doubt.message, /ConfigMap\/app-map: /);
+    t.regex((await ns.reaches(chart, 'PlacementUnknown')).message, /ConfigMap\/app-map: /);
   },
   'cluster-admin',
 );

@@ -8,7 +8,7 @@ import { allocationOf, commitAllocation } from '../allocation/allocation-record.
 import type { Assignment } from '../allocation/assignment.js';
 import { WorkloadMemory } from '../allocation/workload-memory.js';
 import type { Member } from '../members.js';
-import { deliveryProblems, type ObjectResult, type ObjectState, renderFor } from '../object-plan.js';
+import { deliveryProblems, isAcceptedBy, type ObjectResult, type ObjectState, renderFor } from '../object-plan.js';
 import { Renderer, RETAINING, retaining } from '../objects/renderer.js';
 import { isMemberScaled } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
@@ -154,5 +154,7 @@ async function reportBatch(
   const status = type === 'jobs.batch' ? jobStatusOf(object as Job, statuses) : cronJobStatusOf(object, statuses);
   if (type === 'jobs.batch') await defer({ ...object, status } as Job);
   const invalid = await writeStatus(client, kind, object, { ...object, status });
-  return { problems: [...deliveryProblems(state, online), ...invalid], progress: undefined };
+  // A Job is never updated, and a finished one may have no copies.
+  const isAccepted = type === 'jobs.batch' ? undefined : isAcceptedBy(state, online);
+  return { problems: [...deliveryProblems(state, online), ...invalid], progress: undefined, isAccepted };
 }

@@ -2,7 +2,7 @@
 import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { again, type ControllerContext, done, type Outcome } from '../../../../runtime/reconcile/controller.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import { PLACEMENT_TYPE } from '../../../../schemas/federation/placement.js';
+import { type Placement, PLACEMENT_TYPE } from '../../../../schemas/federation/placement.js';
 import { CLAIM_TYPE, COPIED_WORKLOAD_TYPES } from '../../../../schemas/federation/site-copies.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
@@ -10,7 +10,7 @@ import type { KubeObject, ObjectKey } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
 import { isNamespaceTerminating, isRoutine, messageOf } from '../../../../actors/controllers/write-errors.js';
 import { memberManifestOf } from '../objects/member-manifest.js';
-import { addressOf } from '../objects/object-id.js';
+import { addressOf, idOf } from '../objects/object-id.js';
 import { Renderer } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
 import { quote } from '../problems.js';
@@ -18,6 +18,7 @@ import { RemovalPace } from '../removal-pace.js';
 import { scopeOf } from '../scope.js';
 import { ObjectReporter } from '../status/object-reporter.js';
 import { PlacementReports } from '../status/placement-reports.js';
+import { ReleaseChecks } from '../status/release-checks.js';
 import { writeStatus } from '../status/write-status.js';
 import { copyDependency } from './copy-dependency.js';
 import { asWorks, type CopyState, removeCopies, withinNodeSelector } from './copy-plan.js';
@@ -35,6 +36,7 @@ export class SitePlacer {
   readonly #triggers: SiteTriggers;
   readonly #reports = new PlacementReports();
   readonly #reporter: ObjectReporter;
+  readonly #releases: ReleaseChecks;
   readonly #originals = new Map<string, Pick<CopyState, 'renderer' | 'writer' | 'pace'>>();
   #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
 
@@ -44,9 +46,10 @@ export class SitePlacer {
   ) {
     this.#views = new SiteViews(context.views, kinds);
     this.#triggers = new SiteTriggers(context, kinds, this.#views, this.#reports);
-    this.#reporter = new ObjectReporter(this.#reports, context.events, (home) =>
-      this.#triggers.enqueuePlacements(home),
-    );
+    const enqueuePlacements = (namespace: string): void => this.#triggers.enqueuePlacements(namespace);
+    const listFresh = (placement: Placement): Promise<string[]> => this.#listFresh(placement);
+    this.#releases = new ReleaseChecks(context, kinds, { listFresh, enqueuePlacements });
+    this.#reporter = new ObjectReporter(this.#reports, this.#releases, context.events, enqueuePlacements);
   }
 
   /** Resolves when the views of all defined types are open. A reconcile without one could take it for empty. */
@@ -54,7 +57,10 @@ export class SitePlacer {
     const kinds = this.kinds.stored;
     if (this.#opening?.kinds !== kinds) {
       const earlier = Promise.resolve(this.#opening?.opened.catch(() => {}));
-      const opened = earlier.then(async () => this.#triggers.follow((await this.#views.open()).named));
+      const opened = earlier.then(async () => {
+        this.#triggers.follow((await this.#views.open()).named);
+        await this.#releases.open();
+      });
       this.#opening = { kinds, opened };
     }
     const opening = this.#opening;
@@ -74,9 +80,12 @@ export class SitePlacer {
     this.#views.assertComplete(address.namespace);
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
     if (type === QUEUE_TYPE) return advanceQueue(address, this.#views, client).then(() => done);
+    this.#releases.begin(id);
     const stored = await client.read(type, key);
-    if (stored && isRetained(type, stored.object) && this.#views.isForSites(address.namespace))
+    if (stored && isRetained(type, stored.object) && this.#views.isForSites(address.namespace)) {
+      this.#reporter.forget(id);
       return releaseRetained(type, stored.object, this.#views, client);
+    }
     if (!this.#views.copied.has(type)) return done;
     // A deleted claim remains while its copies are in use, which is reported.
     const isPlaced = type === CLAIM_TYPE ? hasCopies : isOriginal;
@@ -127,10 +136,21 @@ export class SitePlacer {
 
   async #reportPlacement(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const placement = this.#views.get('placements', key);
+    if (!placement) this.#releases.forget(key);
     if (!placement || this.#triggers.isDue(placement.metadata.namespace!)) return done;
     const members = [...this.#views.selectedBy(placement).values()];
-    const status = this.#reports.statusOf(placement, members, formatTime(this.context.clock.now()));
+    const now = formatTime(this.context.clock.now());
+    const status = this.#reports.statusOf(placement, members, now, this.#releases.checkedOf(placement));
     if (status) await writeStatus(client, this.kinds.byType(PLACEMENT_TYPE)!, placement, { ...placement, status });
+    await this.#releases.start(placement);
     return done;
+  }
+
+  async #listFresh({ metadata }: Placement): Promise<string[]> {
+    const views = [...this.#views.copied];
+    await Promise.all(views.map(([, view]) => view.fresh()));
+    return views.flatMap(([type, view]) =>
+      Array.from(view.by('originals', metadata.namespace!), ({ key }) => idOf(type, key)),
+    );
   }
 }

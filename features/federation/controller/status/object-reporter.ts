@@ -1,10 +1,14 @@
 /** Reports the result of an object's reconcile to its Placements, and a new problem as an Event. */
 import type { ControllerEvents } from '../../../../runtime/reconcile/controller-events.js';
+import { isRejection } from '../../../../schemas/federation/federation-report.js';
 import { workloadClassOfKind } from '../../../../schemas/federation/propagated-types.js';
 import type { ObjectResult, ObjectState } from '../object-plan.js';
 import { UNREACHABLE } from '../problems.js';
 import type { Scope } from '../scope.js';
 import type { PlacementReports } from './placement-reports.js';
+import type { ReleaseChecks } from './release-checks.js';
+
+const UNCONFIRMED = { reason: 'Progressing', message: 'waiting for its members' };
 
 export class ObjectReporter {
   /** The objects that are not ready. */
@@ -15,11 +19,12 @@ export class ObjectReporter {
   /** `onChange` gets each namespace whose Placements need a new status. */
   constructor(
     private readonly reports: PlacementReports,
+    private readonly releases: Pick<ReleaseChecks, 'finish'>,
     private readonly events: ControllerEvents,
     private readonly onChange: (namespace: string) => void,
   ) {}
 
-  report({ source, scope }: ObjectState, { problems, progress, stage }: ObjectResult): void {
+  report({ source, scope }: ObjectState, { problems, progress, stage, isAccepted }: ObjectResult): void {
     const { id, namespace, name, kind, object } = source;
     const problem = problems.find(({ reason }) => reason !== UNREACHABLE);
     const pending =
@@ -31,6 +36,9 @@ export class ObjectReporter {
       this.events.record(object, 'Warning', problem.reason, problem.message);
     if (problem) this.#warnings.set(id, problem.message);
     else this.#warnings.delete(id);
+    const { 'meta.helm.sh/release-name': release, 'meta.helm.sh/release-namespace': releaseHome } =
+      object.metadata.annotations ?? {};
+    const unaccepted = problems.find(isRejection) ?? ((isAccepted ?? !pending) ? undefined : (pending ?? UNCONFIRMED));
     // A cluster-scoped object is reported in the namespace of each Placement that sends it.
     const homes = namespace ? [namespace] : scope.placements.map(({ metadata }) => metadata.namespace!);
     const reportIn = (home: string) => {
@@ -41,15 +49,18 @@ export class ObjectReporter {
         placements: namesOf(scope.placements),
         overruled: namesOf(scope.overruled),
         pending: pending && stage !== undefined ? { ...pending, stage } : pending,
+        ...(releaseHome === home && { release, unaccepted }),
       };
     };
     const changed = this.reports.replace(id, new Map(homes.map((home) => [home, reportIn(home)])));
     for (const home of changed) this.onChange(home);
+    this.releases.finish(id);
   }
 
   forget(id: string): void {
     this.pending.delete(id);
     this.#warnings.delete(id);
     for (const namespace of this.reports.replace(id, new Map())) this.onChange(namespace);
+    this.releases.finish(id);
   }
 }

@@ -3,6 +3,7 @@ import { isRejection } from '../../../../schemas/federation/federation-report.js
 import type {
   PendingObject,
   Placement,
+  PlacementRelease,
   PlacementStage,
   PlacementStatus,
   RolloutPolicy,
@@ -11,7 +12,7 @@ import { setCondition } from '../../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
 import type { Member } from '../members.js';
-import { listNames } from '../problems.js';
+import { listNames, UNREACHABLE } from '../problems.js';
 import { stagesOf } from '../rollout-stages.js';
 import { unusedSettingsOf } from './unused-settings.js';
 
@@ -26,7 +27,13 @@ export interface ObjectReport {
   readonly overruled: readonly string[];
   /** Absent if the object is ready. */
   readonly pending: Omit<PendingObject, 'object'> | undefined;
+  /** The Helm release that it belongs to. */
+  readonly release?: string | undefined;
+  /** Absent if the reachable members have accepted its current version. */
+  readonly unaccepted?: Omit<PendingObject, 'object'> | undefined;
 }
+
+const NONE_REACHABLE = { reason: UNREACHABLE, message: 'no member is reachable' };
 
 export class PlacementReports {
   /** By namespace and ID. An undefined report is awaited. */
@@ -57,11 +64,12 @@ export class PlacementReports {
     return [...left, ...changed.map(([namespace]) => namespace)];
   }
 
-  /** Undefined while a report is awaited. */
+  /** Undefined while a report is awaited. `releases` are those whose objects all have current reports. */
   statusOf(
     { metadata, spec, status }: Placement,
     members: readonly Member[],
     now: string,
+    releases: readonly PlacementRelease[] = [],
   ): PlacementStatus | undefined {
     const all = [...(this.#reports.get(metadata.namespace ?? '')?.values() ?? [])];
     if (!all.every((report) => report !== undefined)) return undefined;
@@ -93,6 +101,9 @@ export class PlacementReports {
       objects: own.length,
       readyObjects: own.length - pending.length,
       ...(pending.length > 0 && { pending: pending.slice(0, PENDING_MAX) }),
+      ...(releases.length > 0 && {
+        releases: withPending(releases, all, metadata.name, inactive.length < members.length),
+      }),
       ...(spec.rollout?.stagesBy && { stages: countStages(members, spec.rollout) }),
       conditions: next.reduce(
         (list, one) => setCondition(list, { ...one, observedGeneration }, now),
@@ -102,7 +113,26 @@ export class PlacementReports {
   }
 }
 
-/** The list is cut off, so it begins with what needs action. HelmCharts rely on finding the rejections in it. */
+/** Each Placement also answers for the objects that none selects. */
+function withPending(
+  releases: readonly PlacementRelease[],
+  reports: readonly ObjectReport[],
+  placement: string,
+  isReachable: boolean,
+): PlacementRelease[] {
+  const own = reports.filter(({ placements }) => placements.length === 0 || placements.includes(placement));
+  const byRelease = Map.groupBy(own, ({ release }) => release);
+  return releases.map(({ name, recordUid }) => {
+    const [pending] = (byRelease.get(name) ?? [])
+      .flatMap(({ object, unaccepted = isReachable ? undefined : NONE_REACHABLE }) =>
+        unaccepted ? [{ object, ...unaccepted }] : [],
+      )
+      .sort((a, b) => urgencyOf(b) - urgencyOf(a));
+    return { name, recordUid, ...(pending && { pending }) };
+  });
+}
+
+/** A list is cut off, so it begins with what needs action. */
 function urgencyOf(object: PendingObject): number {
   if (isRejection(object)) return 2;
   return object.reason === 'Progressing' ? 0 : 1;

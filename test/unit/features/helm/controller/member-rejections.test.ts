@@ -1,53 +1,53 @@
 import test from 'ava';
-import { PlacementReports } from '../../../../../features/federation/controller/status/placement-reports.js';
-import { MemberRejections } from '../../../../../features/helm/controller/member-rejections.js';
+import { MemberRejections, type Rejection } from '../../../../../features/helm/controller/member-rejections.js';
+import type { ViewSpec } from '../../../../../runtime/views/view.js';
+import type { PlacementStatus } from '../../../../../schemas/federation/placement.js';
 
-/** The release `app` owns only `ConfigMap/z`, which sorts last. */
-async function findAmong(reasons: Record<string, string>, isActive = true) {
-  const reports = new PlacementReports();
-  for (const [name, reason] of Object.entries(reasons)) {
-    const report = {
-      object: `ConfigMap/${name}`,
-      placements: ['p'],
-      overruled: [],
-      pending: { reason, message: 'no' },
-    };
-    reports.replace(name, new Map([['shop', report as never]]));
+function findIn(
+  statuses: readonly (PlacementStatus | undefined)[] | Error,
+  federated = 'true',
+): Promise<Rejection | undefined> {
+  const metadata = { name: 'p', namespace: 'shop', generation: 2 };
+  async function of({ project }: ViewSpec<unknown>): Promise<object> {
+    if (statuses instanceof Error) throw statuses;
+    return { by: () => statuses.map((status) => project({ metadata, status } as never, 'shop/p')) };
   }
-  const placement = { metadata: { name: 'p', namespace: 'shop' }, spec: {} };
-  const status = reports.statusOf(
-    placement as never,
-    [{ name: 'eu', labels: {}, isActive }] as never,
-    '2027-01-01T00:00:00Z',
-  );
-  const views = { of: async ({ project }: any) => ({ by: () => [project({ ...placement, status }) ?? []].flat() }) };
-  const kinds = { byType: () => ({}), stored: [{ kind: 'ConfigMap', type: 'configmaps', namespaced: true }] };
-  const read = async (_type: string, key: string) => ({
-    object: { metadata: { annotations: { 'meta.helm.sh/release-name': key === 'shop/z' ? 'app' : 'other' } } },
-  });
-  const rejections = new MemberRejections({ views, watch() {} } as never, kinds as never, () => []);
-  return rejections.find({ name: 'app', namespace: 'shop' }, { read } as never);
+  const read = async () => ({ object: { metadata: { labels: { 'troupe.dev/federated': federated } } } });
+  const context = { views: { of }, watch() {} };
+  const rejections = new MemberRejections(context as never, { byType: () => ({}) } as never, () => []);
+  return rejections.find('shop', 'current', { read } as never);
 }
 
-const others = (count: number, reason: string) =>
-  Object.fromEntries(Array.from({ length: count }, (_, index) => [`a${index}`, reason]));
-
-test("a release's rejection is found behind many other pending objects", async (t) => {
-  const found = await findAmong({ ...others(30, 'ClustersUnreachable'), z: 'ApplyFailed' });
-  t.deepEqual(found, { ready: 'False', message: 'ConfigMap/z: no' });
+const reporting = (reason?: string, recordUid = 'current'): PlacementStatus => ({
+  observedGeneration: 2,
+  releases: [{ name: 'app', recordUid, ...(reason && { pending: { object: 'ConfigMap/z', reason, message: 'no' } }) }],
 });
 
-test('a release is in doubt only if the list of rejections is cut off', async (t) => {
-  t.is(await findAmong(others(20, 'ApplyFailed')), undefined);
-  t.regex((await findAmong({ ...others(20, 'ApplyFailed'), z: 'ApplyFailed' }))?.message ?? '', /may include these/);
+test('a release is accepted if all Placements report that, or if its namespace is not federated', async (t) => {
+  t.is(await findIn([reporting(), reporting()]), undefined);
+  t.is(await findIn(new Error('unavailable'), ''), undefined);
 });
 
-test('a pending object puts a release in doubt only if no member is reachable', async (t) => {
-  t.is(await findAmong({ z: 'ClustersUnreachable' }), undefined);
-  t.like(await findAmong({ z: 'ClustersUnreachable' }, false), { ready: 'Unknown' });
+test("a rejection outweighs another Placement's missing answer", async (t) => {
+  t.deepEqual(await findIn([undefined, reporting('ApplyFailed')]), { ready: 'False', message: 'ConfigMap/z: no' });
 });
 
-test('a release is in doubt before its objects are listed, if no member is reachable', async (t) => {
-  t.is(await findAmong({}), undefined);
-  t.deepEqual(await findAmong({}, false), { ready: 'Unknown', message: 'No member is reachable.' });
+for (const [title, status] of Object.entries({
+  'has no status': undefined,
+  'has the status of an earlier version of Troupe': { observedGeneration: 2 },
+  'reports on its earlier spec': { ...reporting(), observedGeneration: 1 },
+  'reports on an earlier revision': reporting(undefined, 'earlier'),
+  'waits for a member': reporting('Progressing'),
+  'has no reachable member': reporting('ClustersUnreachable'),
+}))
+  test(`a release is Unknown if one of its Placements ${title}`, async (t) => {
+    t.like(await findIn([reporting(), status]), { ready: 'Unknown' });
+  });
+
+test('a release is Unknown without a Placement', async (t) => {
+  for (const federated of ['true', 'sites']) t.like(await findIn([], federated), { ready: 'Unknown' });
+});
+
+test('a release is Unknown after a failed lookup, which is repeated', async (t) => {
+  t.like(await findIn(new Error('unavailable')), { ready: 'Unknown', retryMs: 5_000 });
 });

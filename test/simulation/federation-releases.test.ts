@@ -1,0 +1,165 @@
+/** What Placements report about Helm releases, with the real controllers and agents, in virtual time. */
+import test from 'ava';
+import { StatusError } from '../../schemas/errors.js';
+import { type Placement, PLACEMENT_TYPE } from '../../schemas/federation/placement.js';
+import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
+import { World } from '../../simulator/world/world.js';
+import { type FederationStory, type Kind } from './federation/federation-story.js';
+import { BAD_IMAGE } from './federation/member-workloads.js';
+import { runStory } from './federation/run-federation-simulation.js';
+import { NAMESPACE, type SimMember } from './federation/sim-member.js';
+import { only } from './federation/trap-cases.js';
+import { CopiesStory, DEPLOYMENTS } from './sites/copies-story.js';
+import './sites/run-copies-simulation.js';
+
+function story(rule: string, run: (s: FederationStory, rule: string) => Promise<void>): void {
+  test.serial(rule, async (t) => {
+    const { failure } = await runStory(1, async (s) => {
+      await s.start();
+      await s.define(helmDefinitions);
+      await run(s, rule);
+    });
+    t.is(failure, undefined);
+  });
+}
+
+const recordName = (revision: number): string => `sh.helm.release.v1.app.v${revision}`;
+
+const annotations = { 'meta.helm.sh/release-name': 'app', 'meta.helm.sh/release-namespace': NAMESPACE };
+
+function own(s: FederationStory, kind: Kind, name: string): Promise<void> {
+  return s.patch(kind, name, { metadata: { annotations } });
+}
+
+function record(s: FederationStory, revision: number): Promise<void> {
+  const labels = { owner: 'helm', name: 'app', status: 'deployed', version: `${revision}` };
+  return s.create('Secret', '', { metadata: { name: recordName(revision), labels }, type: 'helm.sh/release.v1' });
+}
+
+/** The reason why the revision is pending, `Accepted`, or undefined if it is not listed. */
+function stateOf(s: FederationStory, revision: number, placement = 'default'): string | undefined {
+  const uid = s.get('Secret', recordName(revision))?.metadata.uid;
+  const { status } = s.get('Placement', placement) as Placement;
+  const release = status?.releases?.find(({ recordUid }) => recordUid === uid);
+  return release && (release.pending?.reason ?? 'Accepted');
+}
+
+/** Collects the revision's state after every write of a Placement. */
+function follow(s: FederationStory, revision: number): Set<string | undefined> {
+  const states = new Set<string | undefined>();
+  s.hub.onCommit.push((type) => void (type === PLACEMENT_TYPE && states.add(stateOf(s, revision))));
+  return states;
+}
+
+function reject(member: SimMember, kind: string): void {
+  member.failRequest = (verb, one) =>
+    verb === 'apply' && one === kind ? new StatusError(403, 'Forbidden', 'no') : undefined;
+}
+
+for (const [change, patch] of Object.entries({
+  image: { template: { spec: { containers: [{ name: 'app', image: 'v2' }] } } },
+  'number of replicas': { replicas: 2 },
+}))
+  story(`a revision is never accepted if a slow member rejects its ${change}`, async (s, rule) => {
+    const [, b] = await s.join(10, {}, {});
+    await s.place({});
+    await s.run('Deployment', 'web');
+    await own(s, 'Deployment', 'web');
+    await record(s, 1);
+    await s.until(rule, () => stateOf(s, 1) === 'Accepted');
+    const states = follow(s, 2);
+    b.applyMs = 3_000;
+    reject(b, 'Deployment');
+    await s.patch('Deployment', 'web', { spec: patch });
+    await record(s, 2);
+    await s.until(rule, () => stateOf(s, 2) === 'ApplyFailed');
+    s.expect(rule, states.has('Accepted'), false);
+    b.failRequest = () => undefined;
+    await s.until(rule, () => stateOf(s, 2) === 'Accepted');
+  });
+
+story('a release stays accepted behind unrelated rejections, without ready pods, and in a restart', async (s, rule) => {
+  const [a] = await s.join(10, {});
+  await s.place({});
+  await s.run('Deployment', 'web');
+  await s.setImage('web', BAD_IMAGE);
+  await own(s, 'Deployment', 'web');
+  await record(s, 1);
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted');
+  const states = follow(s, 1);
+  reject(a, 'ConfigMap');
+  for (let index = 0; index < 25; index++) await s.create('ConfigMap', `a${index}`, {});
+  await s.sleep(10_000);
+  s.hub.crash();
+  await s.sleep(60_000);
+  s.expect(rule, [...states], ['Accepted']);
+  await s.create('ConfigMap', 'z', {});
+  await own(s, 'ConfigMap', 'z');
+  await s.until('a rejection beyond the listed objects is reported', () => stateOf(s, 1) === 'ApplyFailed');
+});
+
+story('a Placement without a reachable member holds back only the releases that it sends', async (s, rule) => {
+  const [, b] = await s.join(10, {}, {});
+  await s.place({ clusters: only('a') });
+  await s.place({ clusters: only('b'), workloads: { matchLabels: { app: 'other' } } }, 'other');
+  await s.cut(b);
+  await s.run('Deployment', 'web');
+  await own(s, 'Deployment', 'web');
+  await record(s, 1);
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'Accepted');
+  await s.create('ConfigMap', 'settings', {});
+  await own(s, 'ConfigMap', 'settings');
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'ClustersUnreachable');
+});
+
+story('a workload that no Placement selects is not accepted', async (s, rule) => {
+  await s.join(10, {});
+  await s.place({ workloads: { matchLabels: { app: 'other' } } });
+  await s.run('Deployment', 'web');
+  await own(s, 'Deployment', 'web');
+  await record(s, 1);
+  await s.until(rule, () => stateOf(s, 1) === 'NoPlacement');
+});
+
+for (const replicas of ['Duplicate', 'DuplicateAll', 'Divide'])
+  story(`a healthy release is accepted under ${replicas}`, async (s, rule) => {
+    await s.join(10, {}, {});
+    await s.place({ replicas });
+    if (replicas === 'DuplicateAll') s.audit.duplicated.add('statefulset').add('job');
+    for (const kind of ['Deployment', 'StatefulSet', 'Job'] as const) {
+      await s.run(kind, kind.toLowerCase());
+      await own(s, kind, kind.toLowerCase());
+    }
+    await record(s, 1);
+    await s.until(rule, () => stateOf(s, 1) === 'Accepted');
+    await s.sleep(10_000);
+    await s.holdsFor(60_000, rule, () => stateOf(s, 1) === 'Accepted');
+  });
+
+test.serial('a release for sites is accepted once each site has its copy', async (t) => {
+  const world = new World(1);
+  const s = new CopiesStory(world);
+  const releases = () => (s.all(PLACEMENT_TYPE)[0] as Placement).status?.releases ?? [];
+  async function run(): Promise<void> {
+    await s.start();
+    for (const { metadata, ...definition } of helmDefinitions)
+      await s.write('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+        ...definition,
+        metadata: { name: metadata.name },
+      });
+    await s.until('each site runs the workload', () => s.images() === 'a=1 b=1 c=1');
+    const spec = { template: { spec: { containers: [{ name: 'web', image: '2' }] } } };
+    await s.write('PATCH', `${DEPLOYMENTS}/web`, { metadata: { annotations }, spec });
+    const metadata = { name: recordName(1), labels: { owner: 'helm', name: 'app', status: 'deployed' } };
+    await s.write('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, { metadata, type: 'helm.sh/release.v1' });
+    await s.until('the release is accepted', () => releases().some(({ pending }) => !pending));
+    t.is(s.deployment('web--c').spec?.template.spec?.containers[0]?.image, '2');
+  }
+  let isOver = false;
+  run().then(
+    () => (isOver = true),
+    (error: Error) => world.fail(error),
+  );
+  await world.run(() => isOver);
+  t.is(world.failure, undefined);
+});
