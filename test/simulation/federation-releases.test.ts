@@ -1,5 +1,6 @@
 /** What Placements report about Helm releases, with the real controllers and agents, in virtual time. */
 import test from 'ava';
+import { Hub } from '../../features/federation/controller/hub.js';
 import { StatusError } from '../../schemas/errors.js';
 import { type Placement, PLACEMENT_TYPE } from '../../schemas/federation/placement.js';
 import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
@@ -11,6 +12,17 @@ import { NAMESPACE, type SimMember } from './federation/sim-member.js';
 import { only } from './federation/trap-cases.js';
 import { CopiesStory, DEPLOYMENTS } from './sites/copies-story.js';
 import './sites/run-copies-simulation.js';
+
+const { reconcile } = Hub.prototype;
+test.afterEach.always(() => void (Hub.prototype.reconcile = reconcile));
+
+/** Placements are then written between any two reconciles of a Deployment. */
+function slowDownDeployments(s: FederationStory): void {
+  Hub.prototype.reconcile = async function (this: Hub, id, client) {
+    if (id.startsWith('deployments.apps|')) await s.sleep(2_000);
+    return reconcile.call(this, id, client);
+  };
+}
 
 function story(rule: string, run: (s: FederationStory, rule: string) => Promise<void>): void {
   test.serial(rule, async (t) => {
@@ -68,6 +80,7 @@ for (const [change, patch] of Object.entries({
     await record(s, 1);
     await s.until(rule, () => stateOf(s, 1) === 'Accepted');
     const states = follow(s, 2);
+    slowDownDeployments(s);
     b.applyMs = 3_000;
     reject(b, 'Deployment');
     await s.patch('Deployment', 'web', { spec: patch });
