@@ -4,6 +4,7 @@
  */
 import { hasExternalNetwork } from '../../schemas/addresses/pod-ranges.js';
 import type { Node } from '../../schemas/meta/object.js';
+import { formatTime } from '../../schemas/meta/time.js';
 
 /** False when healthy. Kubernetes taints a node on which it is True. */
 export const NETWORK_CONDITION = 'NetworkUnavailable';
@@ -17,10 +18,18 @@ const TAKEN = 'programs of this machine have ports that Services want at its add
 const REFUSED = '; external IPs are not routed where the control plane listens: ';
 const UNDELIVERED = '; the network does not deliver these load balancer addresses: ';
 const LOST = '; stacks publish ports on addresses that the node no longer has: ';
+const LOST_SINCE = '; addresses have been missing since ';
 const AT = ' at ';
 
 /** An entry of `taken` for an external IP, such as `6443/TCP at 192.0.2.1`. */
 export const refusedEndpointText = (port: string, address: string): string => `${port}${AT}${address}`;
+
+/** The addresses of stacks' ports that a node lacks. */
+export interface LostAddresses {
+  readonly addresses: readonly string[];
+  /** When its agent noticed the earliest loss. The condition's own time does not change with its message. */
+  readonly sinceMs: number;
+}
 
 export interface NetworkCondition {
   /** They default to NetworkUnavailable and False. */
@@ -32,19 +41,18 @@ export interface NetworkCondition {
 
 /**
  * `taken` lists the ports, such as `80/TCP`, that Services cannot use on the node's own address. It is undefined if the
- * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain, and
- * `lost` the addresses of stacks' ports that it lacks.
+ * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain.
  */
 export function toNetworkCondition(
   taken: readonly string[] | undefined,
   undelivered: readonly string[] = [],
-  lost: readonly string[] = [],
+  lost?: LostAddresses,
 ): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
   const { refused, ports } = Object.groupBy(taken, (entry) => (entry.includes(AT) ? 'refused' : 'ports'));
   const exceptions =
     (undelivered.length > 0 ? UNDELIVERED + undelivered.join(', ') : '') +
-    (lost.length > 0 ? LOST + lost.join(', ') : '') +
+    (lost ? LOST + lost.addresses.join(', ') + LOST_SINCE + formatTime(lost.sinceMs) : '') +
     (refused ? REFUSED + refused.join(', ') : '') +
     (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
   return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
@@ -54,7 +62,7 @@ export function toNetworkCondition(
 export const toServicesCondition = (
   taken: readonly string[] | undefined,
   undelivered?: readonly string[],
-  lost?: readonly string[],
+  lost?: LostAddresses,
 ): NetworkCondition => ({
   ...toNetworkCondition(taken, undelivered, lost),
   type: SERVICES_CONDITION,
@@ -84,6 +92,9 @@ export function refusedEndpointsOf(node: Node): readonly { readonly port: string
 export const undeliveredAddressesOf = (node: Node): readonly string[] => listAfter(UNDELIVERED, node);
 
 export const lostAddressesOf = (node: Node): readonly string[] => listAfter(LOST, node);
+
+/** Undefined for an agent of an earlier version. */
+export const lossTimeOf = (node: Node): string | undefined => listAfter(LOST_SINCE, node)[0];
 
 const listAfter = (words: string, node: Node): readonly string[] =>
   servedMessageOf(node)?.split(words)[1]?.split(';')[0]?.split(', ') ?? [];

@@ -2,15 +2,18 @@
 import { compilePolicy, type NetworkPolicy } from '../../../networking/policies/compile-policy.js';
 import { portText } from '../../../networking/services/frontends.js';
 import {
+  lossTimeOf,
   lostAddressesOf,
   refusedEndpointsOf,
   undeliveredAddressesOf,
 } from '../../../networking/services/node-network-condition.js';
 import { findSizeProblem, isTooLargeWith } from '../../../networking/services/service-size.js';
+import { ANNOUNCED } from '../../../schemas/addresses/balancer-pool.js';
 import { endpointSliceFeed, type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
+import { parseTime } from '../../../schemas/meta/time.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
-import { type Finding, timeOr } from './finding.js';
+import { conditionWith, type Finding, sinceOf, timeOr } from './finding.js';
 
 /** The endpoints of a Service that could have this many are not counted, so most searches read no EndpointSlices. */
 const ENDPOINTS_MAX = 50_000;
@@ -27,7 +30,9 @@ export function findLostAddresses(node: KubeObject): Finding[] {
   if (addresses.length === 0) return [];
   const cause = `A stack publishes ports on ${addresses.join(', ')}, which the node no longer has.`;
   const advice = "Restore the address, or change the Compose file's ports and deploy it again.";
-  return [{ reason: 'PublishedAddressLost', sinceMs: timeOr(node), cause, advice }];
+  // A node's message is untrusted, and an unreadable time must not hide the problem.
+  const sinceMs = parseTime(lossTimeOf(node as Node) ?? '') || timeOr(node);
+  return [{ reason: 'PublishedAddressLost', sinceMs, cause, advice }];
 }
 
 export function findUnservedService(object: KubeObject): Finding[] {
@@ -55,11 +60,13 @@ function tooLarge(object: KubeObject, service: ServiceItem): Finding {
   };
 }
 
+const announcedMsOf = (service: KubeObject): number => sinceOf(service, conditionWith(service, ANNOUNCED, 'True'));
+
 function undeliveredAddress(object: KubeObject, { announcer = '', gatewayIP, balancerIPs }: ServiceItem): Finding {
   const [[holder], address = ''] = [announcer.split(' '), gatewayIP ?? balancerIPs?.[0]];
   return {
     reason: 'LoadBalancerUnreachable',
-    sinceMs: timeOr(object),
+    sinceMs: announcedMsOf(object),
     cause: `Node ${holder} holds the address ${address}, but the network does not deliver packets for it.`,
     advice:
       "Most clouds deliver only addresses that they have assigned. Unset --load-balancer-pool to use the nodes' own addresses.",

@@ -1,6 +1,7 @@
 /** Implements hostPorts with nftables. The ports stay open while the agent is down. */
 import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
+import type { LostAddresses } from '../../../networking/services/node-network-condition.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
@@ -33,7 +34,8 @@ export class NftHostPorts implements HostPorts {
   #isStopped = false;
   #published: readonly RelayedPort[] = [];
   #relays: readonly [four: LoopbackRelay, six: LoopbackRelay] | undefined;
-  #lost: readonly string[] = [];
+  /** Address → when it was found to be missing. */
+  #lost: ReadonlyMap<string, number> = new Map();
   #onLostChange: (() => void) | undefined;
 
   constructor(
@@ -44,8 +46,9 @@ export class NftHostPorts implements HostPorts {
   ) {}
 
   /** The addresses on which stacks publish ports, and which the node lacked when the rules were last loaded. */
-  get lost(): readonly string[] {
-    return this.#lost;
+  get lost(): LostAddresses | undefined {
+    if (this.#lost.size === 0) return undefined;
+    return { addresses: [...this.#lost.keys()], sinceMs: Math.min(...this.#lost.values()) };
   }
 
   onLostChange(listener: () => void): void {
@@ -140,8 +143,8 @@ export class NftHostPorts implements HostPorts {
 
   async #updateLost(open: readonly OpenPorts[]): Promise<void> {
     const lost = await this.#findAbsent(open.flatMap(({ ports }) => ports));
-    if (deepEqual(lost, this.#lost)) return;
-    this.#lost = lost;
+    if (deepEqual(lost, [...this.#lost.keys()])) return;
+    this.#lost = new Map(lost.map((address) => [address, this.#lost.get(address) ?? this.clock.now()]));
     this.#onLostChange?.();
   }
 

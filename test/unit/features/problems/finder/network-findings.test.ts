@@ -5,9 +5,11 @@ import {
   toNetworkCondition,
 } from '../../../../../networking/services/node-network-condition.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import { findLostAddresses } from '../../../../../features/problems/finder/network-findings.js';
+import { findLostAddresses, findUnservedService } from '../../../../../features/problems/finder/network-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import { ANNOUNCED } from '../../../../../schemas/addresses/balancer-pool.js';
 import type { Node } from '../../../../../schemas/meta/object.js';
+import { formatTime } from '../../../../../schemas/meta/time.js';
 import { startStage } from '../../../../harness/stage/stage.js';
 
 const times = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, i) => make(i + 1));
@@ -56,9 +58,23 @@ test('Services and NetworkPolicies that nodes do not implement are problems, and
   ]);
 });
 
+test('an undelivered load balancer address counts from its announcement', (t) => {
+  const lastTransitionTime = '2027-01-05T00:00:00Z';
+  const service = {
+    metadata: { ...named('web'), creationTimestamp: '2027-01-01T00:00:00Z' },
+    spec: { type: 'LoadBalancer', clusterIP: '10.96.0.9', clusterIPs: ['10.96.0.9'], ports: [{ port: 80 }] },
+    status: {
+      loadBalancer: { ingress: [{ ip: '192.0.2.240', ipMode: 'VIP' }] },
+      conditions: [{ type: ANNOUNCED, status: 'True', reason: 'NodeAnswers', message: 'n', lastTransitionTime }],
+    },
+  };
+  t.is(formatTime(findUnservedService(service as never)[0]!.sinceMs), lastTransitionTime);
+});
+
 test("a stack's address that the node has lost is a problem, and hides nothing else in the condition", (t) => {
-  const nodeWith = (lost: string[]) => {
-    const condition = toNetworkCondition(['22/TCP'], [], lost);
+  const sinceMs = Date.UTC(2027, 0, 5);
+  const nodeWith = (addresses: string[]) => {
+    const condition = toNetworkCondition(['22/TCP'], [], addresses.length > 0 ? { addresses, sinceMs } : undefined);
     return {
       metadata: { name: 'n', creationTimestamp: '2027-01-01T00:00:00Z' },
       status: { conditions: [{ type: 'NetworkUnavailable', ...condition }] },
@@ -66,5 +82,6 @@ test("a stack's address that the node has lost is a problem, and hides nothing e
   };
   t.deepEqual(findLostAddresses(nodeWith([])), []);
   t.regex(findLostAddresses(nodeWith(['192.0.2.9']))[0]!.cause, /on 192\.0\.2\.9, which/);
+  t.is(findLostAddresses(nodeWith(['192.0.2.9']))[0]!.sinceMs, sinceMs);
   t.deepEqual(takenPortsOf(nodeWith(['192.0.2.9'])), ['22/TCP']);
 });
