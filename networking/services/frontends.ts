@@ -46,6 +46,8 @@ export interface NodeNetworkContext extends NodeLocation {
   readonly externalAddress?: string | undefined;
   /** Receives the load balancer addresses that this node holds, but that the network does not deliver to it. */
   readonly onUndelivered?: (addresses: readonly string[]) => void;
+  /** Receives those that another device has too, each with its hardware address. */
+  readonly onConflicts?: (conflicts: ReadonlyMap<string, string>) => void;
   /**
    * The ports (`80/TCP`) on which host processes listen. Services do not take them over on the node's own addresses.
    */

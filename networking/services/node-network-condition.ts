@@ -17,6 +17,7 @@ const UNSERVED = 'OnlyPodsAreConnected';
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 const REFUSED = '; external IPs are not routed where the control plane listens: ';
 const UNDELIVERED = '; the network does not deliver these load balancer addresses: ';
+const CONTESTED = '; other devices have these load balancer addresses: ';
 const LOST = '; stacks publish ports on addresses that the node no longer has: ';
 const LOST_SINCE = '; addresses have been missing since ';
 const AT = ' at ';
@@ -41,17 +42,20 @@ export interface NetworkCondition {
 
 /**
  * `taken` lists the ports, such as `80/TCP`, that Services cannot use on the node's own address. It is undefined if the
- * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain.
+ * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain, and
+ * `conflicts` has the hardware addresses of other devices that hold one too.
  */
 export function toNetworkCondition(
   taken: readonly string[] | undefined,
   undelivered: readonly string[] = [],
   lost?: LostAddresses,
+  conflicts: ReadonlyMap<string, string> = new Map(),
 ): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
   const { refused, ports } = Object.groupBy(taken, (entry) => (entry.includes(AT) ? 'refused' : 'ports'));
   const exceptions =
     (undelivered.length > 0 ? UNDELIVERED + undelivered.join(', ') : '') +
+    (conflicts.size > 0 ? CONTESTED + Array.from(conflicts, (entry) => entry.join(AT)).join(', ') : '') +
     (lost ? LOST + lost.addresses.join(', ') + LOST_SINCE + formatTime(lost.sinceMs) : '') +
     (refused ? REFUSED + refused.join(', ') : '') +
     (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
@@ -63,8 +67,9 @@ export const toServicesCondition = (
   taken: readonly string[] | undefined,
   undelivered?: readonly string[],
   lost?: LostAddresses,
+  conflicts?: ReadonlyMap<string, string>,
 ): NetworkCondition => ({
-  ...toNetworkCondition(taken, undelivered, lost),
+  ...toNetworkCondition(taken, undelivered, lost, conflicts),
   type: SERVICES_CONDITION,
   status: taken ? 'True' : 'False',
   ...(!taken && { message: 'Troupe does not route Service addresses on this node' }),
@@ -90,6 +95,9 @@ export function refusedEndpointsOf(node: Node): readonly { readonly port: string
 }
 
 export const undeliveredAddressesOf = (node: Node): readonly string[] => listAfter(UNDELIVERED, node);
+
+export const contestedAddressesOf = (node: Node): readonly string[] =>
+  listAfter(CONTESTED, node).map((entry) => entry.split(AT)[0]!);
 
 export const lostAddressesOf = (node: Node): readonly string[] => listAfter(LOST, node);
 

@@ -58,6 +58,7 @@ export const problemReasons = {
   AutoscalerAtMaximum: ['KubeHpaMaxedOut', 'warning'],
   LoadBalancerPending: ['KubeLoadBalancerPending', 'warning'],
   LoadBalancerUnreachable: ['LoadBalancerUnreachable', 'critical'],
+  LoadBalancerAddressInUse: ['LoadBalancerAddressInUse', 'critical'],
   PublishedAddressLost: ['PublishedAddressLost', 'critical'],
   ServiceTooLarge: ['ServiceTooLarge', 'critical'],
   ExternalIPRefused: ['ExternalIPRefused', 'warning'],

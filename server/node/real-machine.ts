@@ -165,6 +165,7 @@ export async function startRealMachine(
   };
   let kubelet = await openKubeletPort();
   let undelivered: readonly string[] = [];
+  let conflicts: ReadonlyMap<string, string> | undefined;
   const options: NodeAgentOptions = {
     ...agents,
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
@@ -178,7 +179,8 @@ export async function startRealMachine(
       podsMaxOf(totalmem()),
       (deps.isMultiNode || external) && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY,
     ),
-    network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered, hostPorts?.lost),
+    network: () =>
+      (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered, hostPorts?.lost, conflicts),
     ingressProxyCondition: () => ingressProxy.condition,
     dataPathCondition: () => address.problem ?? dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
@@ -288,6 +290,10 @@ export async function startRealMachine(
       api: api && localApi ? localApi.adaptRoute(api, deps.tunnelsApi) : api,
       onUndelivered(addresses) {
         undelivered = addresses;
+        agent.statusChanged();
+      },
+      onConflicts(all) {
+        conflicts = all;
         agent.statusChanged();
       },
       isDnsExternal,

@@ -55,6 +55,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   LoadBalancerPending: 'Load balancer pending',
   ServiceTooLarge: 'Service too large',
   LoadBalancerUnreachable: 'Load balancer unreachable',
+  LoadBalancerAddressInUse: 'Load balancer address in use',
   PublishedAddressLost: 'Published address lost',
   ExternalIPRefused: 'External IP refused',
   NetworkPolicyTooLarge: 'Network policy too large',

@@ -2,6 +2,7 @@
 import { compilePolicy, type NetworkPolicy } from '../../../networking/policies/compile-policy.js';
 import { portText } from '../../../networking/services/frontends.js';
 import {
+  contestedAddressesOf,
   lossTimeOf,
   lostAddressesOf,
   refusedEndpointsOf,
@@ -40,7 +41,7 @@ export function findUnservedService(object: KubeObject): Finding[] {
   return [
     ...(service && isTooLargeWith(service, ENDPOINTS_MAX) ? [tooLarge(object, service)] : []),
     ...(service?.externalIPs ? [refusedExternalIp(object, service)] : []),
-    ...(service?.announcer ? [undeliveredAddress(object, service)] : []),
+    ...(service?.announcer ? [undeliveredAddress(object, service), contestedAddress(object, service)] : []),
   ];
 }
 
@@ -73,6 +74,20 @@ function undeliveredAddress(object: KubeObject, { announcer = '', gatewayIP, bal
     async unless(_, list) {
       const node = (await list('nodes')).find(({ key }) => key === holder);
       return !node || !undeliveredAddressesOf(node.object as Node).includes(address);
+    },
+  };
+}
+
+function contestedAddress(object: KubeObject, { announcer = '', gatewayIP, balancerIPs }: ServiceItem): Finding {
+  const [[holder], address = ''] = [announcer.split(' '), gatewayIP ?? balancerIPs?.[0]];
+  return {
+    reason: 'LoadBalancerAddressInUse',
+    sinceMs: announcedMsOf(object),
+    cause: `Another device on the network also has the address ${address}, so clients may reach either.`,
+    advice: `Change that device's address, or remove it from --load-balancer-pool. The conditions of node ${holder} name the device.`,
+    async unless(_, list) {
+      const node = (await list('nodes')).find(({ key }) => key === holder);
+      return !node || !contestedAddressesOf(node.object as Node).includes(address);
     },
   };
 }

@@ -16,14 +16,16 @@ import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { SocketProbes } from '../../healing/socket-probes.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
+import { AddressConflicts } from './address-conflicts.js';
 import { AnnouncerWatch } from './announcer-watch.js';
 import { AnnouncingLease } from './announcing-lease.js';
 import { DeliveryTests } from './delivery-tests.js';
+import { findOtherHolder } from './find-other-holder.js';
 import { peerAnswers } from './peer-answers.js';
 
 export interface AnnouncerDependencies {
   readonly feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>;
-  readonly location: Pick<NodeNetworkContext, 'node' | 'addresses' | 'controlPlane' | 'onUndelivered'>;
+  readonly location: Pick<NodeNetworkContext, 'node' | 'addresses' | 'controlPlane' | 'onUndelivered' | 'onConflicts'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -38,10 +40,18 @@ export class AnnouncedAddresses {
   /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
   readonly #deliveryTests: DeliveryTests;
+  readonly #conflicts: AddressConflicts;
   readonly #announcers: AnnouncerWatch;
 
   constructor(private readonly deps: AnnouncerDependencies) {
     this.#deliveryTests = createDeliveryTests(deps);
+    const { clock, logger, location } = deps;
+    this.#conflicts = new AddressConflicts({
+      clock,
+      logger,
+      probe: findOtherHolder,
+      onChange: (all) => location.onConflicts?.(all),
+    });
     this.#announcers = new AnnouncerWatch({
       clock: deps.clock,
       probes: new SocketProbes(deps.clock),
@@ -78,6 +88,7 @@ export class AnnouncedAddresses {
     // The other nodes need not be reachable through any other interface.
     const ownDevice = deviceWith(this.deps.location.addresses[0] ?? '');
     void this.#deliveryTests.update([...this.#held].flatMap(([ip, device]) => (device === ownDevice ? ip : [])));
+    void this.#conflicts.update(this.#held);
     if (this.#held.size > 0) return;
     this.#leased?.close();
     this.#leased = undefined;

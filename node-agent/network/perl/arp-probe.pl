@@ -1,5 +1,6 @@
 # Sends three ARP probes (RFC 5227) within a second, and prints the hardware address of the first device that claims
-# the address. Prints nothing if the address is unused. The arguments are the network interface and the IPv4 address.
+# the address. Prints nothing if the address is unused. The arguments are the network interface, the IPv4 address, and
+# any hardware addresses to ignore.
 use strict;
 use Socket;
 
@@ -15,6 +16,7 @@ use constant { IPV4_LEN => 4, SENDER_MAC_OFFSET => 8, SENDER_IP_OFFSET => 14, AR
 use constant { PROBES => 3, WAIT_SECONDS => 0.33 };
 
 my ($device, $ip) = ($ARGV[0], inet_aton($ARGV[1]));
+my %is_ignored = map { $_ => 1 } @ARGV[2 .. $#ARGV];
 socket(my $packets, AF_PACKET, SOCK_DGRAM, 0) or die "packet socket: $!\n";
 
 sub query_device {
@@ -41,7 +43,9 @@ for (1 .. PROBES) {
     last if $count < 1;
     recv($packets, my $packet, 64, 0);
     next if length($packet) < ARP_LEN || substr($packet, SENDER_IP_OFFSET, IPV4_LEN) ne $ip;
-    print join(':', unpack('(H2)*', substr($packet, SENDER_MAC_OFFSET, ETH_ALEN)));
+    my $sender = join(':', unpack('(H2)*', substr($packet, SENDER_MAC_OFFSET, ETH_ALEN)));
+    next if $is_ignored{$sender};
+    print $sender;
     exit;
   }
 }

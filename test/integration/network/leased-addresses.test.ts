@@ -26,3 +26,14 @@ withKernel(
     });
   },
 );
+
+withKernel(
+  `another device with a held address is found, and the machine's own second interface is not${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    const scenario = fileURLToPath(new URL('../../harness/host-network/address-conflict-scenario.js', import.meta.url));
+    const { stdout } = await promisify(execFile)('unshare', ['--net', process.execPath, scenario], {
+      timeout: deadlineFor(50_000),
+    });
+    t.deepEqual(JSON.parse(stdout), { contested: '02:00:00:00:00:01' });
+  },
+);

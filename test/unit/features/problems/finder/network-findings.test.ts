@@ -58,17 +58,31 @@ test('Services and NetworkPolicies that nodes do not implement are problems, and
   ]);
 });
 
-test('an undelivered load balancer address counts from its announcement', (t) => {
-  const lastTransitionTime = '2027-01-05T00:00:00Z';
-  const service = {
-    metadata: { ...named('web'), creationTimestamp: '2027-01-01T00:00:00Z' },
+test('a load balancer address that another device has is a problem of its Service only', async (t) => {
+  const condition = toNetworkCondition(['22/TCP'], [], undefined, new Map([['192.0.2.240', '02:00:00:00:00:01']]));
+  const conditions = [{ type: 'NetworkUnavailable', status: 'False', ...condition }];
+  const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' }, status: { conditions } };
+  t.deepEqual(takenPortsOf(node as Node), ['22/TCP']);
+  const lastTransitionTime = '2020-01-05T00:00:00Z';
+  const announced = (name: string, ip: string) => ({
+    ...aService(name, []),
     spec: { type: 'LoadBalancer', clusterIP: '10.96.0.9', clusterIPs: ['10.96.0.9'], ports: [{ port: 80 }] },
     status: {
-      loadBalancer: { ingress: [{ ip: '192.0.2.240', ipMode: 'VIP' }] },
+      loadBalancer: { ingress: [{ ip, ipMode: 'VIP' }] },
       conditions: [{ type: ANNOUNCED, status: 'True', reason: 'NodeAnswers', message: 'n', lastTransitionTime }],
     },
+  });
+  const problemsOf = async (service: object): Promise<string[]> => {
+    const list = async () => [{ key: 'n', object: node }] as never;
+    const reasons: string[] = [];
+    for (const { reason, sinceMs, unless } of findUnservedService(service as Node))
+      if (!(await unless?.(async () => undefined, list, 0))) reasons.push(`${reason} ${formatTime(sinceMs)}`);
+    return reasons;
   };
-  t.is(formatTime(findUnservedService(service as never)[0]!.sinceMs), lastTransitionTime);
+  t.deepEqual(await problemsOf(announced('contested', '192.0.2.240')), [
+    `LoadBalancerAddressInUse ${lastTransitionTime}`,
+  ]);
+  t.deepEqual(await problemsOf(announced('other', '192.0.2.24')), []);
 });
 
 test("a stack's address that the node has lost is a problem, and hides nothing else in the condition", (t) => {
