@@ -34,8 +34,10 @@ export class MountedVolumes {
     try {
       this.record.volumePaths = await this.#withSources((sources) => this.services.volumes.prepare(pod, sources));
       this.record.volumesReady = true;
+      this.record.mountFailure = undefined;
     } catch (error) {
-      this.services.event(pod, 'Warning', 'FailedMount', (error as Error).message);
+      this.record.mountFailure = (error as Error).message;
+      this.services.event(pod, 'Warning', 'FailedMount', this.record.mountFailure);
       throw error;
     }
     // The refresh schedules the next one.

@@ -16,6 +16,8 @@ import {
 export class PodRecord implements PodObservation {
   sandbox: Sandbox | undefined;
   volumesReady = false;
+  /** Why the last attempt to prepare the volumes failed. */
+  mountFailure: string | undefined;
   isPaused = false;
   spare: PodObservation['spare'];
   volumePaths: ReadonlyMap<string, string> = new SparseMap();

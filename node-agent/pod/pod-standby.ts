@@ -5,6 +5,7 @@ import { type Primary, primaryOf, STANDBY, type StartReason } from '../../schema
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { ImageInfo } from '../containers/container-runtime.js';
+import { assertConfigExists } from '../volumes/volume-content.js';
 import { environmentFor } from './container-starter.js';
 import { ensureImage } from './image-puller.js';
 import type { PodContainers } from './pod-containers.js';
@@ -12,6 +13,7 @@ import { graceSecondsOf } from './pod-facts.js';
 import { PodPause } from './pod-pause.js';
 import type { PodServices } from './pod-services.js';
 import type { PodTasks } from './pod-tasks.js';
+import { volumeSources } from './volume-sources.js';
 
 /** Repeats the whole preparation, which also restores an image's holder. */
 const RECHECK_MS = 600_000;
@@ -88,7 +90,7 @@ export class PodStandby {
     }
     this.#stopping?.step();
     const isSetUp = record.sandbox?.running && record.volumesReady;
-    const problem = isSetUp ? this.#problem : 'Its sandbox or its volumes are not set up';
+    const problem = isSetUp ? this.#problem : (record.mountFailure ?? 'Its sandbox or its volumes are not set up');
     const state = {
       reason: problem ? 'SpareNotPrepared' : STANDBY,
       message: problem ?? `Spare of ${this.#primaryText}`,
@@ -139,6 +141,8 @@ export class PodStandby {
         if (container.imagePullPolicy === 'Always' && !services.allowsCachedImages?.())
           throw new Error('imagePullPolicy Always needs the registry, because the Site has allowCachedImages: false');
       }
+      // The volumes keep their files for now, but are written again after a reboot.
+      await assertConfigExists(host.pod, volumeSources(services, host.pod));
       this.#problem = undefined;
     } catch (error) {
       [this.#problem, this.#checkAtMs] = [(error as Error).message, 0];

@@ -6,7 +6,9 @@ import type { Credential } from './certificates/pod-certificates.js';
 import { fieldValue, type NodeAllocatable, resourceValue } from './downward-api.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { trustAnchorsOf } from './trust-anchors.js';
-import type { SizeBudget } from '../size-budget.js';
+import { usedVolumes } from './used-volumes.js';
+import { SizeBudget } from '../size-budget.js';
+import { agentLimits } from '../agent-limits.js';
 
 type ConfigMapSource = NonNullable<Volume['configMap']>;
 type SecretSource = NonNullable<Volume['secret']>;
@@ -37,6 +39,8 @@ export interface ContentContext {
   /** Shared by the pod's volumes. */
   readonly budget: SizeBudget;
 }
+
+type ConfigContext = Pick<ContentContext, 'pod' | 'sources' | 'budget'>;
 
 /** Whether the volume's files come from the API, and so may change while the pod runs. */
 export function hasContent({ configMap, secret, downwardAPI, projected }: Volume): boolean {
@@ -84,7 +88,7 @@ function bytesOf(text: string, budget: SizeBudget, encoding: BufferEncoding = 'u
 async function configMapFiles(
   source: Omit<ConfigMapSource, 'defaultMode'>,
   mode: number,
-  { pod, sources, budget }: ContentContext,
+  { pod, sources, budget }: ConfigContext,
 ) {
   const { name = '', items, optional = false } = source;
   const object = await sources.configMap(pod.metadata.namespace ?? '', name);
@@ -95,7 +99,7 @@ async function configMapFiles(
 async function secretFiles(
   source: Omit<SecretSource, 'defaultMode'>,
   mode: number,
-  { pod, sources, budget }: ContentContext,
+  { pod, sources, budget }: ConfigContext,
 ) {
   const { secretName: name = '', items, optional = false } = source;
   const object = await sources.secret(pod.metadata.namespace ?? '', name);
@@ -202,4 +206,18 @@ export async function contentOf(volume: Volume, context: ContentContext): Promis
     return validateFiles(downwardFiles(downwardAPI.items, downwardAPI.defaultMode ?? DEFAULT_MODE, context));
   if (projected) return validateFiles(await projectedFiles(volume.name, projected, context));
   return new Map();
+}
+
+/** Throws if the pod's volumes could not be written again, because a ConfigMap, a Secret or one of their keys is gone. */
+export async function assertConfigExists(pod: Pod, sources: VolumeSources): Promise<void> {
+  const budget = new SizeBudget(agentLimits.volumeContentBytesMax, "the files of the pod's volumes");
+  const context = { pod, sources, budget };
+  for (const volume of usedVolumes(pod)) {
+    if (volume.secret) await secretFiles(volume.secret, DEFAULT_MODE, context);
+    if (volume.configMap) await configMapFiles(volume.configMap, DEFAULT_MODE, context);
+    for (const { configMap, secret } of volume.projected?.sources ?? []) {
+      if (secret) await secretFiles({ ...secret, secretName: secret.name }, DEFAULT_MODE, context);
+      if (configMap) await configMapFiles(configMap, DEFAULT_MODE, context);
+    }
+  }
 }

@@ -140,3 +140,23 @@ test.serial("a spare that started offline outlasts the removal of its node's sit
   await shop.sleep(30_000);
   shop.check('the spare keeps running', spares(shop).some(isReady));
 });
+
+const menuVolumes = {
+  configMap: { configMap: { name: 'menu' } },
+  projected: { projected: { sources: [{ configMap: { name: 'menu' } }] } },
+};
+
+for (const [type, source] of Object.entries(menuVolumes))
+  test.serial(`a spare is not prepared while the ConfigMap of its ${type} volume is missing`, inShop, async (shop) => {
+    const createMenu = () => shop.write('POST', `${CORE}/configmaps`, { metadata: { name: 'menu' }, data: { a: 'b' } });
+    const isNamed = () => shop.risks.join().includes('configmap "menu" not found');
+    await createMenu();
+    const containers = [{ name: 'app', image: 'till:1', volumeMounts: [{ name: 'menu', mountPath: '/menu' }] }];
+    const volumes = [{ name: 'menu', ...source }];
+    await shop.write('PATCH', TILL, { spec: { template: { spec: { containers, volumes } } } });
+    await shop.settle();
+    await shop.write('DELETE', `${CORE}/configmaps/menu`);
+    await shop.within(120_000, 'the status names the ConfigMap', isNamed);
+    await createMenu();
+    await shop.within(120_000, 'the spare is prepared again', () => !isNamed());
+  });

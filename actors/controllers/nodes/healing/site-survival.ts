@@ -107,6 +107,7 @@ function explain(pod: HealingPod, site: SurvivalInput, others: ReadonlySet<strin
   if (own.node !== '' && !others.has(own.node)) return `its spare is on node ${own.node}, which is not ready`;
   const handicap = findHandicap(own, site);
   if (handicap) return handicap;
-  const { message } = own.spare;
+  const { message, isStarted } = own.spare;
+  if (isStarted) return `its spare has already been started on node ${own.node}`;
   return `its spare is not ${own.node === '' ? 'scheduled' : 'ready to take over'}${message ? `: ${message}` : ' yet'}`;
 }
