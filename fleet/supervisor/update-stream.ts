@@ -52,21 +52,28 @@ interface Attempt {
 /** Resolves when `signal` aborts. */
 export async function followUpdates(deps: UpdateStreamDependencies, signal: AbortSignal): Promise<void> {
   const { directory, clock, random, logger } = deps;
-  const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
+  // Counted apart, so that a past outage does not delay the stream that follows a restart of the control plane.
+  const failedOpens = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
+  const brokenStreams = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
   const start = random.next();
   // The last stream broke before its first rare keep-alive, perhaps because a proxy or NAT has a shorter idle timeout.
   let hasRareFailed = false;
   for (let attempt = 0; !signal.aborted; attempt++) {
     let address: string | undefined;
+    let backOff = failedOpens;
     try {
       const addresses = joinAddresses(directory.read());
       address = addresses[(Math.floor(start * addresses.length) + attempt) % addresses.length]!;
       const isRare: boolean = !hasRareFailed;
-      const onOpen = () => void (hasRareFailed = isRare);
+      const onOpen = () => {
+        hasRareFailed = isRare;
+        failedOpens.reset();
+        backOff = brokenStreams;
+      };
       // Only a keep-alive resets the delay, so that a stream which breaks right after its first line backs off too.
       const onKeepAlive = () => {
         hasRareFailed = false;
-        backOff.reset();
+        brokenStreams.reset();
       };
       await readStream({ address, isRare, onOpen, onKeepAlive }, deps, signal);
     } catch (error) {
