@@ -34,7 +34,7 @@ export function findTokenProblem(
 ): string | undefined {
   const isKnown =
     token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashSecret(secret, token)));
-  if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
+  if (!isKnown) return 'unknown token: it was revoked, lost in a restore, or belongs to another cluster';
   if (token.untilMs <= nowMs) return describeExpiry(token.untilMs, nowMs);
   if (token.untilMs > nowMs + (token.enrolment ? enrolmentLifetimeMaxMs : lifetimeMaxMs))
     return "the token was created while the cluster's clock was ahead";
