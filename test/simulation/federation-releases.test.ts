@@ -125,6 +125,38 @@ story('a Placement without a reachable member holds back only the releases that 
   await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'ClustersUnreachable');
 });
 
+for (const kind of ['ConfigMap', 'Deployment', 'Job'] as const)
+  story(`a rejection of a ${kind} lasts while its member is unreachable, until that is fenced`, async (s, rule) => {
+    const [, b] = await s.join(10, {}, {});
+    await s.place({ replicas: 'DuplicateAll' });
+    s.audit.duplicated.add('app');
+    reject(b, kind);
+    await (kind === 'ConfigMap' ? s.create(kind, 'app', {}) : s.run(kind, 'app'));
+    await own(s, kind, 'app');
+    await record(s, 1);
+    await s.until(rule, () => stateOf(s, 1) === 'ApplyFailed');
+    await s.sleep(10_000);
+    const states = follow(s, 1);
+    await s.cut(b);
+    await s.sleep(60_000);
+    s.expect(rule, [...states], ['ApplyFailed']);
+    await s.annotate(b, { 'troupe.dev/fenced': 'true' });
+    await s.until(rule, () => stateOf(s, 1) === 'Accepted');
+  });
+
+story("an unreachable member's rejection ends when its share has moved", async (s, rule) => {
+  const [, b] = await s.join(10, {}, {});
+  await s.place({ replicas: 'Divide' });
+  reject(b, 'Deployment');
+  await s.run('Deployment', 'web', 4);
+  await own(s, 'Deployment', 'web');
+  await record(s, 1);
+  await s.until(rule, () => stateOf(s, 1) === 'ApplyFailed');
+  await s.cut(b);
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted', 900_000);
+  s.expect(rule, s.running('web'), [4, 0]);
+});
+
 story('a workload that no Placement selects is not accepted', async (s, rule) => {
   await s.join(10, {});
   await s.place({ workloads: { matchLabels: { app: 'other' } } });

@@ -63,11 +63,16 @@ export function workWritesOf(
   return [...removals, ...updates].filter((write) => write !== undefined);
 }
 
+/** An unreachable member's rejection of the current version lasts until it reports otherwise, or is fenced. */
+function rejectionBy({ renderer, works }: ObjectState, member: Member): string | undefined {
+  const work = works.get(member.name);
+  if (member.isActive || work?.rejection === undefined) return work?.rejection;
+  return !member.isFenced && work.revision === renderFor(renderer, member)?.revision ? work.rejection : undefined;
+}
+
 /** The problems that any object can have in `members`, most important first. */
-export function deliveryProblems(
-  { scope, renderer, works }: ObjectState,
-  members: readonly Member[],
-): PlacementProblem[] {
+export function deliveryProblems(state: ObjectState, members: readonly Member[]): PlacementProblem[] {
+  const { scope, renderer } = state;
   if (scope.placements.length === 0)
     return [{ reason: 'NoPlacement', message: 'no Placement in the namespace selects this object' }];
   if (scope.members.size === 0) {
@@ -80,7 +85,7 @@ export function deliveryProblems(
       return cause === undefined ? [] : [[member.name, cause] as const];
     });
   const renderErrors = causes(({ labels }) => (renderer.render(labels) as { error?: string }).error);
-  const rejections = causes(({ name, isActive }) => (isActive ? works.get(name)?.rejection : undefined));
+  const rejections = causes((member) => rejectionBy(state, member));
   return [
     ...problemWithCause('InvalidOverride', renderErrors, 'an override does not apply for'),
     ...problemWithCause('ApplyFailed', rejections, 'rejected by'),

@@ -88,7 +88,7 @@ export async function reportDuplicatedBatch(
   const problems: PlacementProblem[] = [
     ...deliveryProblems(
       state,
-      counted.filter((member) => !isFinished(member)),
+      members.filter((member) => !member.isFenced && !isFinished(member)),
     ),
     ...problemOf(
       'JobFailed',

@@ -87,9 +87,11 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
   const [halt] = context.problems.filter(({ reason }) => reason === 'RolloutHalted');
   const [timeout] = problemWithCause('RolloutFailed', timeouts, 'the rollout failed in');
   const isInSites = isForSites(context.views.get('namespaces', source.namespace ?? '')?.metadata);
+  // An unreachable member whose share has moved elsewhere has nothing left to accept.
+  const concerned = members.filter(({ name }) => mode !== 'Divide' || progress.has(name));
   const problems = [
     ...context.problems,
-    ...deliveryProblems(state, members),
+    ...deliveryProblems(state, concerned),
     ...(timeout && !halt ? [timeout] : []),
     ...unreachableProblems(members, isInSites),
   ];

@@ -149,12 +149,13 @@ async function reportBatch(
 ): Promise<ObjectResult> {
   const { source, scope, works } = state;
   const { type, kind, object } = source;
-  const online = [...scope.members.values()].filter(({ isActive }) => isActive);
+  const members = [...scope.members.values()];
+  const online = members.filter(({ isActive }) => isActive);
   const statuses = online.map(({ name }) => works.get(name)?.object?.status ?? {});
   const status = type === 'jobs.batch' ? jobStatusOf(object as Job, statuses) : cronJobStatusOf(object, statuses);
   if (type === 'jobs.batch') await defer({ ...object, status } as Job);
   const invalid = await writeStatus(client, kind, object, { ...object, status });
   // A Job is never updated, and a finished one may have no copies.
   const isAccepted = type === 'jobs.batch' ? undefined : isAcceptedBy(state, online);
-  return { problems: [...deliveryProblems(state, online), ...invalid], progress: undefined, isAccepted };
+  return { problems: [...deliveryProblems(state, members), ...invalid], progress: undefined, isAccepted };
 }

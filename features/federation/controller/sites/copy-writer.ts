@@ -57,16 +57,16 @@ export class CopyWriter {
     return rejection && { revision, message: rejection.message };
   }
 
-  /** The time until the next rejected write is due again, or Infinity. */
-  get retryMs(): number {
+  /** The time until the next rejected write for one of the sites is due again, or Infinity. */
+  retryMsOf(sites: readonly string[]): number {
     let atMs = Infinity;
-    for (const { rejection } of this.#attempts.values()) atMs = Math.min(atMs, rejection?.retryAtMs ?? Infinity);
+    for (const site of sites) atMs = Math.min(atMs, this.#attempts.get(site)?.rejection?.retryAtMs ?? Infinity);
     return Math.max(1, atMs - this.clock.monotonic());
   }
 
   /** Forgets all other sites. */
-  retain(targets: readonly CopyTarget[]): void {
-    const sites = new Set(targets.map(({ site }) => site));
+  retain(names: readonly string[]): void {
+    const sites = new Set(names);
     for (const site of this.#attempts.keys()) if (!sites.has(site)) this.#attempts.delete(site);
   }
 
