@@ -64,7 +64,7 @@ export interface PendingObject extends PlacementProblem {
   readonly stage?: string;
 }
 
-/** A deployed revision of a Helm release in the namespace. */
+/** A deployed revision of a Helm release whose record or objects are in the namespace. */
 export interface PlacementRelease {
   readonly name: string;
   /** The UID of the revision's Secret. Its number would repeat after an uninstallation. */

@@ -4,8 +4,10 @@ import { Hub } from '../../features/federation/controller/hub.js';
 import { StatusError } from '../../schemas/errors.js';
 import { type Placement, PLACEMENT_TYPE } from '../../schemas/federation/placement.js';
 import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { World } from '../../simulator/world/world.js';
-import { type FederationStory, type Kind } from './federation/federation-story.js';
+import { recordDataOf } from '../harness/fixtures/helm-charts.js';
+import { type FederationStory, type Kind, KINDS } from './federation/federation-story.js';
 import { BAD_IMAGE } from './federation/member-workloads.js';
 import { runStory } from './federation/run-federation-simulation.js';
 import { NAMESPACE, type SimMember } from './federation/sim-member.js';
@@ -43,9 +45,23 @@ function own(s: FederationStory, kind: Kind, name: string): Promise<void> {
   return s.patch(kind, name, { metadata: { annotations } });
 }
 
-function record(s: FederationStory, revision: number): Promise<void> {
+function documentOf(object: string): string {
+  const [kind, name] = object.split('/') as [Kind, string];
+  return `---\napiVersion: ${KINDS[kind][0]}\nkind: ${kind}\nmetadata: {name: ${name}, namespace: ${NAMESPACE}}\n`;
+}
+
+/** Objects are given as `Kind/name`. */
+function recordOf(revision: number, objects: readonly string[], hooks: readonly string[] = []): object {
   const labels = { owner: 'helm', name: 'app', status: 'deployed', version: `${revision}` };
-  return s.create('Secret', '', { metadata: { name: recordName(revision), labels }, type: 'helm.sh/release.v1' });
+  const data = recordDataOf({
+    manifest: objects.map(documentOf).join(''),
+    hooks: hooks.map((hook) => ({ events: ['pre-install'], manifest: documentOf(hook) })),
+  });
+  return { metadata: { name: recordName(revision), labels }, type: 'helm.sh/release.v1', data };
+}
+
+function record(s: FederationStory, revision: number, objects = ['Deployment/web'], hooks?: string[]): Promise<void> {
+  return s.create('Secret', '', recordOf(revision, objects, hooks));
 }
 
 /** The reason why the revision is pending, `Accepted`, or undefined if it is not listed. */
@@ -97,7 +113,7 @@ story('a release stays accepted behind unrelated rejections, without ready pods,
   await s.run('Deployment', 'web');
   await s.setImage('web', BAD_IMAGE);
   await own(s, 'Deployment', 'web');
-  await record(s, 1);
+  await record(s, 1, ['Deployment/web', 'ConfigMap/z']);
   await s.until(rule, () => stateOf(s, 1) === 'Accepted');
   const states = follow(s, 1);
   reject(a, 'ConfigMap');
@@ -118,7 +134,7 @@ story('a Placement without a reachable member holds back only the releases that 
   await s.cut(b);
   await s.run('Deployment', 'web');
   await own(s, 'Deployment', 'web');
-  await record(s, 1);
+  await record(s, 1, ['Deployment/web', 'ConfigMap/settings']);
   await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'Accepted');
   await s.create('ConfigMap', 'settings', {});
   await own(s, 'ConfigMap', 'settings');
@@ -133,7 +149,7 @@ for (const kind of ['ConfigMap', 'Deployment', 'Job'] as const)
     reject(b, kind);
     await (kind === 'ConfigMap' ? s.create(kind, 'app', {}) : s.run(kind, 'app'));
     await own(s, kind, 'app');
-    await record(s, 1);
+    await record(s, 1, [`${kind}/app`]);
     await s.until(rule, () => stateOf(s, 1) === 'ApplyFailed');
     await s.sleep(10_000);
     const states = follow(s, 1);
@@ -146,15 +162,46 @@ for (const kind of ['ConfigMap', 'Deployment', 'Job'] as const)
 
 story("an unreachable member's rejection ends when its share has moved", async (s, rule) => {
   const [, b] = await s.join(10, {}, {});
-  await s.place({ replicas: 'Divide' });
+  await s.place({ replicas: 'Divide', failover: { after: '10s' } });
   reject(b, 'Deployment');
   await s.run('Deployment', 'web', 4);
   await own(s, 'Deployment', 'web');
   await record(s, 1);
   await s.until(rule, () => stateOf(s, 1) === 'ApplyFailed');
   await s.cut(b);
-  await s.until(rule, () => stateOf(s, 1) === 'Accepted', 900_000);
-  s.expect(rule, s.running('web'), [4, 0]);
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted');
+  await s.until(rule, () => s.running('web')[0] === 4);
+});
+
+story("a revision's rejected hook counts, and the leftover of another revision does not", async (s, rule) => {
+  const [a] = await s.join(10, {});
+  await s.place({});
+  reject(a, 'ConfigMap');
+  await s.create('ConfigMap', '', { metadata: { name: 'leftover', annotations } });
+  await s.create('ConfigMap', '', { metadata: { name: 'hook', annotations: { 'helm.sh/hook': 'pre-install' } } });
+  await record(s, 1, ['ConfigMap/leftover']);
+  await record(s, 2, []);
+  await record(s, 3, [], ['ConfigMap/hook']);
+  await s.until(rule, () => [1, 2, 3].map((one) => stateOf(s, one)).join() === 'ApplyFailed,Accepted,ApplyFailed');
+});
+
+story('a release of another namespace is reported, but only with its own objects', async (s, rule) => {
+  const [a] = await s.join(10, {});
+  await s.place({});
+  reject(a, 'ConfigMap');
+  await s.create('ConfigMap', 'settings', {});
+  await own(s, 'ConfigMap', 'settings');
+  await s.request('POST', '/api/v1/namespaces', { metadata: { name: 'ops' } });
+  await s.request('POST', '/api/v1/namespaces/ops/secrets', recordOf(1, ['ConfigMap/settings']));
+  const states = (): string | undefined =>
+    (s.get('Placement', 'default') as Placement).status?.releases
+      ?.map(({ pending }) => pending?.reason ?? 'Accepted')
+      .join();
+  await s.until(rule, () => states() === 'Accepted');
+  await s.sleep(10_000);
+  s.expect(rule, states(), 'Accepted');
+  await s.patch('ConfigMap', 'settings', { metadata: { annotations: { 'meta.helm.sh/release-namespace': 'ops' } } });
+  await s.until(rule, () => states() === 'ApplyFailed');
 });
 
 story('a workload that no Placement selects is not accepted', async (s, rule) => {
@@ -175,36 +222,53 @@ for (const replicas of ['Duplicate', 'DuplicateAll', 'Divide'])
       await s.run(kind, kind.toLowerCase());
       await own(s, kind, kind.toLowerCase());
     }
-    await record(s, 1);
+    await record(s, 1, ['Deployment/deployment', 'StatefulSet/statefulset', 'Job/job']);
     await s.until(rule, () => stateOf(s, 1) === 'Accepted');
     await s.sleep(10_000);
     await s.holdsFor(60_000, rule, () => stateOf(s, 1) === 'Accepted');
   });
 
-test.serial('a release for sites is accepted once each site has its copy', async (t) => {
-  const world = new World(1);
-  const s = new CopiesStory(world);
-  const releases = () => (s.all(PLACEMENT_TYPE)[0] as Placement).status?.releases ?? [];
-  async function run(): Promise<void> {
-    await s.start();
-    for (const { metadata, ...definition } of helmDefinitions)
-      await s.write('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
-        ...definition,
-        metadata: { name: metadata.name },
+test.serial(
+  "a release for sites is accepted once each site has its copy, and an offline site's rejection lasts",
+  async (t) => {
+    const world = new World(1);
+    const s = new CopiesStory(world);
+    const releases = () => (s.all(PLACEMENT_TYPE)[0] as Placement).status?.releases ?? [];
+    async function run(): Promise<void> {
+      const remote = await s.start();
+      for (const { metadata, ...definition } of helmDefinitions)
+        await s.write('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+          ...definition,
+          metadata: { name: metadata.name },
+        });
+      await s.until('each site runs the workload', () => s.images() === 'a=1 b=1 c=1');
+      const spec = { template: { spec: { containers: [{ name: 'web', image: '2' }] } } };
+      await s.write('PATCH', `${DEPLOYMENTS}/web`, { metadata: { annotations }, spec });
+      await s.write('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, recordOf(1, ['Deployment/web', 'Deployment/api']));
+      await s.until('the release is accepted', () => releases().some(({ pending }) => !pending));
+      t.is(s.deployment('web--c').spec?.template.spec?.containers[0]?.image, '2');
+      const patch = { spec: { minReadySeconds: -1 } };
+      const overrides = [{ sites: { matchLabels: { [SITE_LABEL]: 'b' } }, target: { kind: 'Deployment', name: 'api' }, patch }];
+      await s.write('PATCH', `/apis/troupe.dev/v1/namespaces/${NAMESPACE}/placements/default`, {
+        spec: { overrides, rollout: null },
       });
-    await s.until('each site runs the workload', () => s.images() === 'a=1 b=1 c=1');
-    const spec = { template: { spec: { containers: [{ name: 'web', image: '2' }] } } };
-    await s.write('PATCH', `${DEPLOYMENTS}/web`, { metadata: { annotations }, spec });
-    const metadata = { name: recordName(1), labels: { owner: 'helm', name: 'app', status: 'deployed' } };
-    await s.write('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, { metadata, type: 'helm.sh/release.v1' });
-    await s.until('the release is accepted', () => releases().some(({ pending }) => !pending));
-    t.is(s.deployment('web--c').spec?.template.spec?.containers[0]?.image, '2');
-  }
-  let isOver = false;
-  run().then(
-    () => (isOver = true),
-    (error: Error) => world.fail(error),
-  );
-  await world.run(() => isOver);
-  t.is(world.failure, undefined);
-});
+      const labels = { app: 'api' };
+    await s.write('POST', DEPLOYMENTS, {
+      metadata: { name: 'api', annotations },
+      spec: { selector: { matchLabels: labels }, template: { ...spec.template, metadata: { labels } } },
+    });
+    await s.until('the site b rejects its copy', () => releases()[0]?.pending?.reason === 'ApplyFailed');
+      remote.cut = 'both';
+      await s.until('a silent site is noticed', () => !s.isReady('b'));
+      await s.sleep(60_000);
+      t.is(releases()[0]?.pending?.reason, 'ApplyFailed');
+    }
+    let isOver = false;
+    run().then(
+      () => (isOver = true),
+      (error: Error) => world.fail(error),
+    );
+    await world.run(() => isOver);
+    t.is(world.failure, undefined);
+  },
+);

@@ -27,7 +27,7 @@ import { type SecretFacts, secretsView } from './secrets-view.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 /** Returns the keys of the HelmCharts that an index of their view has under a value. */
-export type FindCharts = (index: 'release' | 'secret' | 'target', value: ObjectKey) => ObjectKey[];
+export type FindCharts = (index: 'release' | 'secret', value: ObjectKey) => ObjectKey[];
 
 /** Takes the place of the inputs' hash in the status of a failing uninstallation. */
 const UNINSTALL = 'uninstall';
@@ -57,8 +57,7 @@ export class ChartReconciler {
     if (uninstalls !== hasFinalizer(chart)) return setFinalizer(chart, uninstalls, client);
     const { namespace } = releaseOfChart(chart);
     const deployed = facts.revisions.find(({ status }) => status === 'deployed');
-    const recordUid = deployed && secrets.get(keyOf(namespace, deployed.secretName))?.recordUid;
-    const rejection = await this.rejections.find(namespace, recordUid, client);
+    const rejection = await this.rejections.find(key, namespace, deployed, client);
     const decision = decideChart(chart, { ...facts, rejection });
     if (decision.kind === 'report') {
       await writeStatus(chart, decision.status, client);
@@ -120,7 +119,7 @@ export class ChartReconciler {
     const beforeChange = async () =>
       void (current = await writeStatus(current, { ...current.status, appliedInputs: undefined }, client));
     try {
-      const { isSchemaSkipped, ...result } = await this.locks.attempt(
+      const { isSchemaSkipped, secretName, ...result } = await this.locks.attempt(
         client,
         releaseOfChart(chart),
         await delegate(chart, client),
@@ -128,8 +127,8 @@ export class ChartReconciler {
       );
       const message = `Revision ${result.revision} is deployed.${keptNote(result.keptObjects)}`;
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
-      // The new status causes another reconcile, which knows the revision's record.
-      const rejection = await this.rejections.find(releaseOfChart(chart).namespace, undefined, client);
+      const { namespace } = releaseOfChart(chart);
+      const rejection = await this.rejections.find(keyOfObject(chart), namespace, { secretName }, client);
       const ready = readinessOfDeployed(message, rejection);
       await writeStatus(current, statusWith(current, ready, clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);

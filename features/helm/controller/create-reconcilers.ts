@@ -22,7 +22,7 @@ export function createReconcilers(
   const openSession: LockDependencies['openSession'] = (delegation) => deps.openSession(delegation, stopping);
   const locks = new ReleaseLocks({ ...deps, openSession });
   const slots = new HelmSlots(context.clock);
-  const rejections = new MemberRejections(context, deps.kinds, (namespace) => findCharts('target', namespace));
+  const rejections = new MemberRejections(context, deps.kinds);
   return {
     charts: new ChartReconciler(context, locks, slots, findCharts, rejections),
     rollbacks: new RollbackReconciler(context, locks, slots),

@@ -9,6 +9,7 @@ import { callApi, isPending, ReleaseHistory, type Revision, secretPath } from '.
 
 export interface Deployed {
   readonly revision: number;
+  readonly secretName: string;
   readonly chartVersion: string | undefined;
   readonly chartDigest: string;
   readonly isSchemaSkipped: boolean;
@@ -54,6 +55,7 @@ export async function deployChart(
   const keptObjects = session.keptObjects.length > 0 ? session.keptObjects : undefined;
   return {
     revision: result.number,
+    secretName: result.secretName,
     chartVersion,
     chartDigest: loaded.digest,
     isSchemaSkipped: loaded.isSchemaSkipped,

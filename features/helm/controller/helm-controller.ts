@@ -28,7 +28,6 @@ const chartsView: ViewSpec<HelmChart> = {
   project: (object) => object as HelmChart,
   indexes: {
     release: (chart) => [releaseKeyOf(chart)],
-    target: (chart) => [releaseOfChart(chart).namespace],
     secret: ({ metadata, spec }) => secretNamesOf(spec).map((name) => keyOf(metadata.namespace, name)),
     dependency: ({ metadata, spec }) =>
       (spec.dependsOn ?? []).map(({ namespace = metadata.namespace, name }) => keyOf(namespace, name)),

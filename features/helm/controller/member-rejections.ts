@@ -7,7 +7,9 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { isFederated, isForSites } from '../../../schemas/federation/federated-namespace.js';
 import { isRejection } from '../../../schemas/federation/federation-report.js';
 import { type Placement, PLACEMENT_TYPE, type PlacementRelease } from '../../../schemas/federation/placement.js';
-import type { ObjectKey } from '../../../schemas/meta/object.js';
+import { listReleaseObjects } from '../../../schemas/helm/release-objects.js';
+import { keyOf, type KubeObject, type ObjectKey } from '../../../schemas/meta/object.js';
+import type { Revision } from './release-history.js';
 
 /** Why a deployed release is not Ready. */
 export interface Rejection {
@@ -24,6 +26,16 @@ interface PlacementReleases {
   /** Empty while the status describes an earlier spec. */
   readonly releases: readonly PlacementRelease[];
 }
+
+interface RecordFacts {
+  readonly recordUid?: string;
+  /** The release's own, and those of its objects. */
+  readonly namespaces: readonly string[];
+  /** Why the objects are unknown. */
+  readonly error?: string;
+}
+
+type RecordName = Pick<Revision, 'secretName'>;
 
 /** Bounds the reads of a HelmChart whose lookup keeps failing. */
 const RETRY_MS = 5_000;
@@ -48,38 +60,97 @@ function rejectionIn({ name, releases }: PlacementReleases, recordUid: string | 
   return { ready: isRejection(pending) ? 'False' : 'Unknown', message: `${pending.object}: ${pending.message}` };
 }
 
+const worstOf = (all: readonly (Rejection | undefined)[]): Rejection | undefined =>
+  all.find((one) => one?.ready === 'False') ?? all.find((one) => one !== undefined);
+
 export class MemberRejections {
   #view: View<PlacementReleases> | undefined;
+  /** The view of Secrets has a new revision object whenever a record changes. */
+  readonly #records = new WeakMap<RecordName, RecordFacts>();
+  /** By namespace, the HelmCharts that have read its Placements since these last changed. */
+  readonly #readers = new Map<string, Set<ObjectKey>>();
 
   constructor(
     private readonly context: ControllerContext,
     private readonly kinds: Pick<KindCatalog, 'byType'>,
-    private readonly findChartsOf: (namespace: string) => ObjectKey[],
   ) {}
 
   /**
-   * Undefined only if the namespace is not federated, or if all its Placements report the revision as accepted.
-   * `recordUid` is the UID of the deployed revision's Secret, if that is known. Never rejects.
+   * Undefined only if all Placements report the revision as accepted, in each federated namespace that has its record
+   * or one of its objects. `home` is the release's namespace. A change of these Placements enqueues `chart`. Never
+   * rejects.
    */
-  async find(namespace: string, recordUid: string | undefined, client: ResourceClient): Promise<Rejection | undefined> {
+  async find(
+    chart: ObjectKey,
+    home: string,
+    deployed: RecordName | undefined,
+    client: ResourceClient,
+  ): Promise<Rejection | undefined> {
     try {
-      const metadata = (await client.read('namespaces', namespace))?.object.metadata;
-      if (!isFederated(metadata) && !isForSites(metadata)) return undefined;
-      if (!this.kinds.byType(PLACEMENT_TYPE)) return { ...NO_PLACEMENT, retryMs: RETRY_MS };
-      const view = await this.#open();
-      assertReadable(view, namespace);
-      const all = Array.from(view.by('namespace', namespace), (placement) => rejectionIn(placement, recordUid));
-      if (all.length === 0) return NO_PLACEMENT;
-      return all.find((one) => one?.ready === 'False') ?? all.find((one) => one !== undefined);
+      const { recordUid, namespaces, error } = deployed ? await this.#read(home, deployed, client) : unread(home);
+      // Without Placements, no object leaves the hub.
+      if (error !== undefined && this.kinds.byType(PLACEMENT_TYPE)) return { ready: 'Unknown', message: error };
+      const all: (Rejection | undefined)[] = [];
+      for (const namespace of namespaces) {
+        const rejection = await this.#findIn(chart, namespace, recordUid, client);
+        const where = namespace === home ? '' : `In the namespace ${namespace}: `;
+        all.push(rejection && { ...rejection, message: where + rejection.message });
+      }
+      return worstOf(all);
     } catch (error) {
-      const message = `Failed to read the namespace or its Placements: ${(error as Error).message}`;
+      const message = `Failed to read the release, its namespaces or their Placements: ${(error as Error).message}`;
       return { ready: 'Unknown', message, retryMs: RETRY_MS };
     }
   }
 
+  async #read(home: string, deployed: RecordName, client: ResourceClient): Promise<RecordFacts> {
+    const known = this.#records.get(deployed);
+    if (known) return known;
+    const secret = (await client.read('secrets', keyOf(home, deployed.secretName)))?.object;
+    if (!secret) throw new Error(`the Secret ${deployed.secretName} does not exist`);
+    const facts = factsOf(secret);
+    this.#records.set(deployed, facts);
+    return facts;
+  }
+
+  async #findIn(
+    chart: ObjectKey,
+    namespace: string,
+    recordUid: string | undefined,
+    client: ResourceClient,
+  ): Promise<Rejection | undefined> {
+    const metadata = (await client.read('namespaces', namespace))?.object.metadata;
+    if (!isFederated(metadata) && !isForSites(metadata)) return undefined;
+    if (!this.kinds.byType(PLACEMENT_TYPE)) return { ...NO_PLACEMENT, retryMs: RETRY_MS };
+    const view = await this.#open();
+    this.#readers.set(namespace, (this.#readers.get(namespace) ?? new Set<ObjectKey>()).add(chart));
+    assertReadable(view, namespace);
+    const all = Array.from(view.by('namespace', namespace), (placement) => rejectionIn(placement, recordUid));
+    return all.length === 0 ? NO_PLACEMENT : worstOf(all);
+  }
+
   async #open(): Promise<View<PlacementReleases>> {
     const view = await this.context.views.of(releasesView);
-    if (view !== this.#view) this.context.watch(view, ({ namespace }) => this.findChartsOf(namespace));
+    if (view !== this.#view) this.context.watch(view, ({ namespace }) => this.#takeReaders(namespace));
     return (this.#view = view);
+  }
+
+  #takeReaders(namespace: string): ObjectKey[] {
+    const readers = [...(this.#readers.get(namespace) ?? [])];
+    this.#readers.delete(namespace);
+    return readers;
+  }
+}
+
+const unread = (home: string): RecordFacts => ({ namespaces: [home] });
+
+function factsOf(secret: KubeObject): RecordFacts {
+  const { namespace, name, uid } = secret.metadata;
+  try {
+    return { recordUid: uid, namespaces: [...listReleaseObjects(secret).keys()] };
+  } catch (error) {
+    // A parser's message could quote the values.
+    const cause = error instanceof RangeError ? error.message : 'it is not a valid Helm release';
+    return { ...unread(namespace!), error: `Failed to list the objects in the Secret ${name}: ${cause}.` };
   }
 }

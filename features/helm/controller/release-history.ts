@@ -1,10 +1,10 @@
 /** Reads and repairs the revisions that Helm stores in Secrets, with the permissions of the session's user. */
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import { type ApiCall, HelmError, type HelmSession } from '../helm-runner.js';
 import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
-import { parseBoundedJson } from '../../../schemas/helm/parse-bounded-json.js';
 import { UNTRUSTED } from '../../../schemas/helm/record-writers.js';
+import { decodeRecord, DOCUMENTS_MAX, type ReleaseRecord } from '../../../schemas/helm/release-record.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 export interface Revision {
@@ -15,18 +15,7 @@ export interface Revision {
   readonly isOurs: boolean;
 }
 
-interface ReleaseRecord {
-  readonly manifest?: string;
-  readonly info?: { readonly description?: string };
-  readonly chart?: { readonly metadata?: { readonly version?: string } };
-}
-
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
-/** A Secret holds 1 MB, and manifests compress about tenfold. */
-const RECORD_BYTES_MAX = 32 * 1024 * 1024;
-/** More objects than fit a Secret. */
-const DOCUMENTS_MAX = 100_000;
-const VERSION_LENGTH_MAX = 256;
 
 export const revisionOf = ({ metadata: { name, labels = {} } }: KubeObject): Revision => ({
   secretName: name,
@@ -117,14 +106,7 @@ function mergeManifests(records: readonly ReleaseRecord[]): string {
 
 function decode(secret: KubeObject): ReleaseRecord {
   try {
-    const encoded = Buffer.from((secret as { data?: { release?: string } }).data?.release ?? '', 'base64').toString();
-    const json = gunzipSync(Buffer.from(encoded, 'base64'), { maxOutputLength: RECORD_BYTES_MAX }).toString();
-    const record = parseBoundedJson(json) as ReleaseRecord;
-    const { manifest = '', info = {}, chart } = record;
-    const version = chart?.metadata?.version ?? '';
-    if (typeof record !== 'object' || typeof info !== 'object' || typeof manifest !== 'string') throw new TypeError();
-    if (typeof version !== 'string' || version.length > VERSION_LENGTH_MAX) throw new TypeError();
-    return record;
+    return decodeRecord(secret);
   } catch (error) {
     const cause = error instanceof RangeError ? `is too large (${error.message})` : 'is not a valid Helm release';
     throw new HelmError('ReleaseUnreadable', `the Secret ${secret.metadata.name} ${cause}; delete it`);

@@ -8,7 +8,6 @@ import { type Revision, revisionOf } from './release-history.js';
 export interface SecretFacts {
   readonly release?: ObjectKey;
   readonly revision?: Revision;
-  readonly recordUid?: string;
   readonly writers?: string | undefined;
   /** Includes the UID, so that readers of a HelmChart's status cannot test guesses of the content. */
   readonly digest?: string;
@@ -22,7 +21,6 @@ export const secretsView: ViewSpec<SecretFacts> = {
       ? {
           release: keyOf(namespace, labels['name']),
           revision: revisionOf(secret),
-          recordUid: uid,
           writers: writersTextOf(secret),
         }
       : { digest: hashOf([uid, (secret as { data?: object }).data]) };

@@ -2,13 +2,21 @@
 import type { ControllerEvents } from '../../../../runtime/reconcile/controller-events.js';
 import { isRejection } from '../../../../schemas/federation/federation-report.js';
 import { workloadClassOfKind } from '../../../../schemas/federation/propagated-types.js';
+import { referenceOf } from '../../../../schemas/helm/release-objects.js';
 import type { ObjectResult, ObjectState } from '../object-plan.js';
+import type { Source } from '../objects/sources.js';
 import { UNREACHABLE } from '../problems.js';
 import type { Scope } from '../scope.js';
-import type { PlacementReports } from './placement-reports.js';
+import type { HelmObject, PlacementReports } from './placement-reports.js';
 import type { ReleaseChecks } from './release-checks.js';
 
 const UNCONFIRMED = { reason: 'Progressing', message: 'waiting for its members' };
+
+function helmObjectOf({ namespace, name, kind, object }: Source): HelmObject | undefined {
+  const { 'meta.helm.sh/release-namespace': home, 'helm.sh/hook': hook } = object.metadata.annotations ?? {};
+  if (home === undefined && hook === undefined) return undefined;
+  return { reference: referenceOf(kind.group, kind.kind, name), namespace, releaseNamespace: home };
+}
 
 export class ObjectReporter {
   /** The objects that are not ready. */
@@ -36,8 +44,7 @@ export class ObjectReporter {
       this.events.record(object, 'Warning', problem.reason, problem.message);
     if (problem) this.#warnings.set(id, problem.message);
     else this.#warnings.delete(id);
-    const { 'meta.helm.sh/release-name': release, 'meta.helm.sh/release-namespace': releaseHome } =
-      object.metadata.annotations ?? {};
+    const helm = helmObjectOf(source);
     const unaccepted = problems.find(isRejection) ?? ((isAccepted ?? !pending) ? undefined : (pending ?? UNCONFIRMED));
     // A cluster-scoped object is reported in the namespace of each Placement that sends it.
     const homes = namespace ? [namespace] : scope.placements.map(({ metadata }) => metadata.namespace!);
@@ -49,7 +56,7 @@ export class ObjectReporter {
         placements: namesOf(scope.placements),
         overruled: namesOf(scope.overruled),
         pending: pending && stage !== undefined ? { ...pending, stage } : pending,
-        ...(releaseHome === home && { release, unaccepted }),
+        ...(helm && { helm, unaccepted }),
       };
     };
     const changed = this.reports.replace(id, new Map(homes.map((home) => [home, reportIn(home)])));

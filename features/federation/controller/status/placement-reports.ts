@@ -8,6 +8,7 @@ import type {
   PlacementStatus,
   RolloutPolicy,
 } from '../../../../schemas/federation/placement.js';
+import type { ReleaseObjects } from '../../../../schemas/helm/release-objects.js';
 import { setCondition } from '../../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
@@ -19,6 +20,20 @@ import { unusedSettingsOf } from './unused-settings.js';
 const PENDING_MAX = 20;
 const STAGES_MAX = 100;
 
+export interface DeployedRecord extends Pick<PlacementRelease, 'name' | 'recordUid'> {
+  readonly namespace: string;
+  readonly objects: ReleaseObjects;
+}
+
+export interface HelmObject {
+  /** See `referenceOf`. */
+  readonly reference: string;
+  /** Undefined if it is cluster-scoped. */
+  readonly namespace: string | undefined;
+  /** Undefined for a hook, on which Helm does not note its release. */
+  readonly releaseNamespace: string | undefined;
+}
+
 export interface ObjectReport {
   /** `Kind/name`. */
   readonly object: string;
@@ -27,8 +42,8 @@ export interface ObjectReport {
   readonly overruled: readonly string[];
   /** Absent if the object is ready. */
   readonly pending: Omit<PendingObject, 'object'> | undefined;
-  /** The Helm release that it belongs to. */
-  readonly release?: string | undefined;
+  /** Present if Helm has created it. */
+  readonly helm?: HelmObject | undefined;
   /** Absent if the reachable members have accepted its current version. */
   readonly unaccepted?: Omit<PendingObject, 'object'> | undefined;
 }
@@ -69,7 +84,7 @@ export class PlacementReports {
     { metadata, spec, status }: Placement,
     members: readonly Member[],
     now: string,
-    releases: readonly PlacementRelease[] = [],
+    releases: readonly DeployedRecord[] = [],
   ): PlacementStatus | undefined {
     const all = [...(this.#reports.get(metadata.namespace ?? '')?.values() ?? [])];
     if (!all.every((report) => report !== undefined)) return undefined;
@@ -113,22 +128,30 @@ export class PlacementReports {
   }
 }
 
+/** Anyone can list any object in a record, so one that is annotated must also name the record's namespace. */
+function belongsTo({ reference, namespace, releaseNamespace }: HelmObject, record: DeployedRecord): boolean {
+  if (releaseNamespace !== undefined && releaseNamespace !== record.namespace) return false;
+  return namespace === undefined
+    ? record.objects.values().some((references) => references.has(reference))
+    : record.objects.get(namespace)?.has(reference) === true;
+}
+
 /** Each Placement also answers for the objects that none selects. */
 function withPending(
-  releases: readonly PlacementRelease[],
+  releases: readonly DeployedRecord[],
   reports: readonly ObjectReport[],
   placement: string,
   isReachable: boolean,
 ): PlacementRelease[] {
-  const own = reports.filter(({ placements }) => placements.length === 0 || placements.includes(placement));
-  const byRelease = Map.groupBy(own, ({ release }) => release);
-  return releases.map(({ name, recordUid }) => {
-    const [pending] = (byRelease.get(name) ?? [])
-      .flatMap(({ object, unaccepted = isReachable ? undefined : NONE_REACHABLE }) =>
-        unaccepted ? [{ object, ...unaccepted }] : [],
-      )
-      .sort((a, b) => urgencyOf(b) - urgencyOf(a));
-    return { name, recordUid, ...(pending && { pending }) };
+  const candidates = reports
+    .filter(({ placements }) => placements.length === 0 || placements.includes(placement))
+    .flatMap(({ object, helm, unaccepted = isReachable ? undefined : NONE_REACHABLE }) =>
+      helm && unaccepted ? [{ helm, pending: { object, ...unaccepted } }] : [],
+    )
+    .sort((a, b) => urgencyOf(b.pending) - urgencyOf(a.pending));
+  return releases.map((record) => {
+    const pending = candidates.find(({ helm }) => belongsTo(helm, record))?.pending;
+    return { name: record.name, recordUid: record.recordUid, ...(pending && { pending }) };
   });
 }
 

@@ -5,27 +5,33 @@
 import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../../runtime/views/view.js';
-import type { Placement, PlacementRelease } from '../../../../schemas/federation/placement.js';
+import type { Placement } from '../../../../schemas/federation/placement.js';
 import { HELM_CHART_TYPE } from '../../../../schemas/helm/helm-chart.js';
-import { keyOfObject, type ObjectKey } from '../../../../schemas/meta/object.js';
+import { listReleaseObjects } from '../../../../schemas/helm/release-objects.js';
+import { keyOfObject, type KubeObject, type ObjectKey } from '../../../../schemas/meta/object.js';
+import type { DeployedRecord } from './placement-reports.js';
 
 /** Keeps a Placement below about 200 kB. The HelmCharts of further releases stay Unknown. */
 const RELEASES_MAX = 256;
 /** Helm's limit. */
 const NAME_LENGTH_MAX = 53;
 
-interface DeployedRecord extends Pick<PlacementRelease, 'name' | 'recordUid'> {
-  readonly namespace: string;
+/** An unreadable record is left out, so its HelmChart stays Unknown. The Helm controller reports the cause. */
+function deployedRecordOf(secret: KubeObject): DeployedRecord | undefined {
+  const { namespace = '', uid, labels: { owner, status, name } = {} } = secret.metadata;
+  if (owner !== 'helm' || status !== 'deployed' || !name || name.length > NAME_LENGTH_MAX) return undefined;
+  try {
+    return { namespace, name, recordUid: uid, objects: listReleaseObjects(secret) };
+  } catch {
+    return undefined;
+  }
 }
 
 const recordsView: ViewSpec<DeployedRecord> = {
   type: 'secrets',
   concerns: (key) => key.includes('/sh.helm.release.v1.'),
-  project({ metadata: { namespace = '', uid, labels: { owner, status, name } = {} } }) {
-    const isDeployed = owner === 'helm' && status === 'deployed' && name && name.length <= NAME_LENGTH_MAX;
-    return isDeployed ? { namespace, name, recordUid: uid } : undefined;
-  },
-  indexes: { namespace: ({ namespace }) => [namespace] },
+  project: deployedRecordOf,
+  indexes: { namespace: ({ objects }) => [...objects.keys()] },
 };
 
 interface Check {
@@ -60,7 +66,10 @@ export class ReleaseChecks {
     if (!this.kinds.byType(HELM_CHART_TYPE)) return;
     const records = await this.context.views.of(recordsView);
     if (records !== this.#records)
-      this.context.watch(records, ({ namespace }) => (this.objects.enqueuePlacements(namespace), []));
+      this.context.watch(records, ({ objects }) => {
+        for (const namespace of objects.keys()) this.objects.enqueuePlacements(namespace);
+        return [];
+      });
     // The schema of an earlier version may have pruned the releases until now.
     else for (const { namespace } of this.#checks.values()) this.objects.enqueuePlacements(namespace);
     this.#records = records;
@@ -110,8 +119,11 @@ export class ReleaseChecks {
     this.#checks.delete(placement);
   }
 
+  /** The namespace's own records come first, so that those of other namespaces cannot displace them. */
   #recordsOf({ metadata }: Placement): DeployedRecord[] {
     const records = [...(this.#records?.by('namespace', metadata.namespace!) ?? [])];
-    return records.sort((a, b) => (a.name + a.recordUid < b.name + b.recordUid ? -1 : 1)).slice(0, RELEASES_MAX);
+    const rankOf = ({ namespace, name, recordUid }: DeployedRecord): string =>
+      `${namespace === metadata.namespace ? 0 : 1}${name}${recordUid}`;
+    return records.sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1)).slice(0, RELEASES_MAX);
   }
 }
