@@ -5,6 +5,7 @@ import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
 import { type HelmChart, releaseOfChart } from '../../../schemas/helm/helm-chart.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Condition } from '../../../schemas/meta/object.js';
+import { explainWaitFailure } from './explain-wait-failure.js';
 import { callApi, isPending, ReleaseHistory, type Revision, secretPath } from './release-history.js';
 
 export interface Deployed {
@@ -47,7 +48,9 @@ export async function deployChart(
   if (!isInstalled)
     for (const old of revisions.slice(HISTORY_MAX - 1))
       if (old.isOurs && old.status === 'failed') await history.delete(old);
-  await loaded.deploy(isInstalled ? 'upgrade' : 'install', (newest?.number ?? 0) + 1);
+  await loaded.deploy(isInstalled ? 'upgrade' : 'install', (newest?.number ?? 0) + 1).catch(async (error: unknown) => {
+    throw await explainWaitFailure(error, session, chart);
+  });
   // `helm install` only logs a failure of its last write.
   const [result] = await history.list();
   if (result?.status !== 'deployed') throw new HelmError('Interrupted', 'Helm did not record the release as deployed');

@@ -9,7 +9,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import test, { type ExecutionContext } from 'ava';
-import { waitFor } from '../../harness/deadlines.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../../harness/fixtures/helm-charts.js';
 import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
 import { HelmNamespace, helmPath, whyNoHelm } from './helm-cluster.js';
@@ -487,11 +487,32 @@ inNamespace(
     const chart = await ns.install('app', { ...content(plain), targetNamespace: 'shop' });
     t.regex((await ns.reaches(chart, 'PlacementFailed')).message, /ConfigMap\/app-map: rejected by eu/);
     await ns.reaches(other, 'Deployed');
+    const map = '{apiVersion: v1, kind: ConfigMap, metadata: {name: cross, namespace: shop}}';
+    const cross = await ns.install('cross', content({ 'templates/map.yaml': map }));
+    t.regex((await ns.reaches(cross, 'PlacementFailed')).message, /namespace shop: ConfigMap\/cross: rejected by eu/);
     await inMember.ok('delete quota none');
+    await ns.reaches(cross, 'Deployed');
     await ns.reaches(chart, 'Deployed');
     t.deepEqual(await new HelmNamespace(troupe!.kubeconfig, 'shop').history('app'), ['deployed']);
     await ns.reaches(await ns.change('app', { values: { a: 2 } }), 'Deployed');
     t.is(await new HelmNamespace(member.kubeconfig, 'shop').valueOf('app-map'), '{"a":2}');
+    const labels = { app: 'db' };
+    const template = { metadata: { labels }, spec: { containers: [{ name: 'db', image: 'db' }] } };
+    const spec = { selector: { matchLabels: labels }, template };
+    const set = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'db' }, spec };
+    const db = await ns.install('db', {
+      ...content({ 'templates/db.yaml': set }),
+      targetNamespace: 'shop',
+      timeout: '5s',
+    });
+    const fix = await until(
+      async () => /`kubectl (.+?)`/.exec((await ns.reaches(db, 'InstallFailed')).message)?.[1],
+      (command) => command !== undefined,
+      45_000,
+    );
+    await troupe!.kubectl.ok(fix!);
+    await inMember.ok(`wait rolebinding/${ns.name}-installer-members --for create`);
+    await ns.reaches(await ns.change('db', { timeout: '5m' }), 'Deployed');
     await troupe!.kubectl.ok('annotate clusterprofile eu -n troupe-federation troupe.dev/fenced=true');
     t.regex((await ns.reaches(chart, 'PlacementUnknown')).message, /ConfigMap\/app-map: /);
   },
