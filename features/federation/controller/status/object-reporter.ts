@@ -11,6 +11,7 @@ import type { HelmObject, PlacementReports } from './placement-reports.js';
 import type { ReleaseChecks } from './release-checks.js';
 
 const UNCONFIRMED = { reason: 'Progressing', message: 'waiting for its members' };
+const NONE_REACHABLE = { reason: UNREACHABLE, message: 'no member is reachable' };
 
 function helmObjectOf({ namespace, name, kind, object }: Source): HelmObject | undefined {
   const { 'meta.helm.sh/release-namespace': home, 'helm.sh/hook': hook } = object.metadata.annotations ?? {};
@@ -45,7 +46,8 @@ export class ObjectReporter {
     if (problem) this.#warnings.set(id, problem.message);
     else this.#warnings.delete(id);
     const helm = helmObjectOf(source);
-    const unaccepted = problems.find(isRejection) ?? ((isAccepted ?? !pending) ? undefined : (pending ?? UNCONFIRMED));
+    const silence = scope.members.values().some(({ isActive }) => isActive) ? undefined : NONE_REACHABLE;
+    const unaccepted = problems.find(isRejection) ?? ((isAccepted ?? !pending) ? silence : (pending ?? UNCONFIRMED));
     // A cluster-scoped object is reported in the namespace of each Placement that sends it.
     const homes = namespace ? [namespace] : scope.placements.map(({ metadata }) => metadata.namespace!);
     const reportIn = (home: string) => {

@@ -13,7 +13,7 @@ import { setCondition } from '../../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
 import type { Member } from '../members.js';
-import { listNames, UNREACHABLE } from '../problems.js';
+import { listNames } from '../problems.js';
 import { stagesOf } from '../rollout-stages.js';
 import { unusedSettingsOf } from './unused-settings.js';
 
@@ -47,8 +47,6 @@ export interface ObjectReport {
   /** Absent if the reachable members have accepted its current version. */
   readonly unaccepted?: Omit<PendingObject, 'object'> | undefined;
 }
-
-const NONE_REACHABLE = { reason: UNREACHABLE, message: 'no member is reachable' };
 
 export class PlacementReports {
   /** By namespace and ID. An undefined report is awaited. */
@@ -117,7 +115,7 @@ export class PlacementReports {
       readyObjects: own.length - pending.length,
       ...(pending.length > 0 && { pending: pending.slice(0, PENDING_MAX) }),
       ...(releases.length > 0 && {
-        releases: withPending(releases, all, metadata.name, inactive.length < members.length),
+        releases: withPending(releases, all, metadata.name),
       }),
       ...(spec.rollout?.stagesBy && { stages: countStages(members, spec.rollout) }),
       conditions: next.reduce(
@@ -141,11 +139,10 @@ function withPending(
   releases: readonly DeployedRecord[],
   reports: readonly ObjectReport[],
   placement: string,
-  isReachable: boolean,
 ): PlacementRelease[] {
   const candidates = reports
     .filter(({ placements }) => placements.length === 0 || placements.includes(placement))
-    .flatMap(({ object, helm, unaccepted = isReachable ? undefined : NONE_REACHABLE }) =>
+    .flatMap(({ object, helm, unaccepted }) =>
       helm && unaccepted ? [{ helm, pending: { object, ...unaccepted } }] : [],
     )
     .sort((a, b) => urgencyOf(b.pending) - urgencyOf(a.pending));
