@@ -5,7 +5,7 @@ import { assertReadable } from '../../../runtime/views/unreadable.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { isFederated, isForSites } from '../../../schemas/federation/federated-namespace.js';
-import { isRejection } from '../../../schemas/federation/federation-report.js';
+import { isHalt, isRejection } from '../../../schemas/federation/federation-report.js';
 import { type Placement, PLACEMENT_TYPE, type PlacementRelease } from '../../../schemas/federation/placement.js';
 import { listReleaseObjects } from '../../../schemas/helm/release-objects.js';
 import { keyOf, type KubeObject, type ObjectKey } from '../../../schemas/meta/object.js';
@@ -57,7 +57,8 @@ function rejectionIn({ name, releases }: PlacementReleases, recordUid: string | 
   if (!release) return { ready: 'Unknown', message: `The Placement ${name} does not report this revision yet.` };
   const { pending } = release;
   if (!pending) return undefined;
-  return { ready: isRejection(pending) ? 'False' : 'Unknown', message: `${pending.object}: ${pending.message}` };
+  const hasFailed = isRejection(pending) || isHalt(pending) || pending.reason === 'RolloutFailed';
+  return { ready: hasFailed ? 'False' : 'Unknown', message: `${pending.object}: ${pending.message}` };
 }
 
 const worstOf = (all: readonly (Rejection | undefined)[]): Rejection | undefined =>

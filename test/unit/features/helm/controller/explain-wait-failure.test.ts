@@ -19,3 +19,13 @@ test("Helm's error stays as it is unless a member denies the list", async (t) =>
   t.is(await explain(200), timeout);
   t.is(await explain(403, 'pods is forbidden'), timeout);
 });
+
+test('a workload that is not placed is reported with the cause', async (t) => {
+  const conditions = [{ type: 'Propagated', status: 'False', reason: 'ApplyFailed', message: 'rejected by eu: no' }];
+  async function request({ path }: { path: string }): Promise<{ code: number; body: never }> {
+    if (path !== '/apis/apps/v1/namespaces/shop/statefulsets/db') throw new Error('unavailable');
+    return { code: 200, body: { status: { conditions } } as never };
+  }
+  const { message } = (await explainWaitFailure(timeout, { request }, {} as never)) as HelmError;
+  t.is(message, `StatefulSet/db: rejected by eu: no. ${timeout.message}`);
+});

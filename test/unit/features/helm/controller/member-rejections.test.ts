@@ -64,6 +64,11 @@ test('a release is Unknown if its objects cannot be listed', async (t) => {
   t.like(await findIn([reporting()], 'true', { home: 'ops', manifest: '{' }), { ready: 'Unknown' });
 });
 
+test('a release has failed if its rollout has stopped before all members got it', async (t) => {
+  for (const reason of ['RolloutHalted', 'RolloutFailed'])
+    t.like(await findIn([reporting(reason)]), { ready: 'False' });
+});
+
 test('a release is Unknown without a Placement', async (t) => {
   for (const federated of ['true', 'sites']) t.like(await findIn([], federated), { ready: 'Unknown' });
 });
