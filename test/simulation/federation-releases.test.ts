@@ -127,18 +127,19 @@ story('a release stays accepted behind unrelated rejections, without ready pods,
   await s.until('a rejection beyond the listed objects is reported', () => stateOf(s, 1) === 'ApplyFailed');
 });
 
-story('a Placement without a reachable member holds back only the releases that it sends', async (s, rule) => {
-  const [, b] = await s.join(10, {}, {});
+story('a Placement without a reachable member holds back only the objects that no other one sends', async (s, rule) => {
+  const [a, b] = await s.join(10, {}, {});
   await s.place({ clusters: only('a') });
   await s.place({ clusters: only('b'), workloads: { matchLabels: { app: 'other' } } }, 'other');
   await s.cut(b);
   await s.run('Deployment', 'web');
   await own(s, 'Deployment', 'web');
-  await record(s, 1, ['Deployment/web', 'ConfigMap/settings']);
-  await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'Accepted');
   await s.create('ConfigMap', 'settings', {});
   await own(s, 'ConfigMap', 'settings');
-  await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'ClustersUnreachable');
+  await record(s, 1, ['Deployment/web', 'ConfigMap/settings']);
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted' && stateOf(s, 1, 'other') === 'Accepted');
+  await s.cut(a);
+  await s.until(rule, () => stateOf(s, 1) !== 'Accepted' && stateOf(s, 1, 'other') !== 'Accepted');
 });
 
 for (const kind of ['ConfigMap', 'Deployment', 'Job'] as const)
@@ -204,6 +205,20 @@ story('a release of another namespace is reported, but only with its own objects
   await s.until(rule, () => states() === 'ApplyFailed');
 });
 
+story('an error that a member keeps retrying becomes a problem', async (s, rule) => {
+  const [a] = await s.join(10, {});
+  await s.place({});
+  a.failRequest = (verb, kind) =>
+    verb === 'apply' && kind === 'ConfigMap' ? new StatusError(500, 'InternalError', 'webhook') : undefined;
+  await s.create('ConfigMap', '', { metadata: { name: 'settings', annotations } });
+  await record(s, 1, ['ConfigMap/settings']);
+  await s.until(rule, () => stateOf(s, 1) === 'Progressing');
+  await s.holdsFor(60_000, rule, () => stateOf(s, 1) === 'Progressing');
+  await s.until(rule, () => s.condition('Placement', 'default', 'Ready')?.reason === 'ApplyRetrying');
+  a.failRequest = () => undefined;
+  await s.until(rule, () => stateOf(s, 1) === 'Accepted');
+});
+
 story('a workload that no Placement selects is not accepted', async (s, rule) => {
   await s.join(10, {});
   await s.place({ workloads: { matchLabels: { app: 'other' } } });
@@ -244,20 +259,26 @@ test.serial(
       await s.until('each site runs the workload', () => s.images() === 'a=1 b=1 c=1');
       const spec = { template: { spec: { containers: [{ name: 'web', image: '2' }] } } };
       await s.write('PATCH', `${DEPLOYMENTS}/web`, { metadata: { annotations }, spec });
-      await s.write('POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, recordOf(1, ['Deployment/web', 'Deployment/api']));
+      await s.write(
+        'POST',
+        `/api/v1/namespaces/${NAMESPACE}/secrets`,
+        recordOf(1, ['Deployment/web', 'Deployment/api']),
+      );
       await s.until('the release is accepted', () => releases().some(({ pending }) => !pending));
       t.is(s.deployment('web--c').spec?.template.spec?.containers[0]?.image, '2');
       const patch = { spec: { minReadySeconds: -1 } };
-      const overrides = [{ sites: { matchLabels: { [SITE_LABEL]: 'b' } }, target: { kind: 'Deployment', name: 'api' }, patch }];
+      const overrides = [
+        { sites: { matchLabels: { [SITE_LABEL]: 'b' } }, target: { kind: 'Deployment', name: 'api' }, patch },
+      ];
       await s.write('PATCH', `/apis/troupe.dev/v1/namespaces/${NAMESPACE}/placements/default`, {
         spec: { overrides, rollout: null },
       });
       const labels = { app: 'api' };
-    await s.write('POST', DEPLOYMENTS, {
-      metadata: { name: 'api', annotations },
-      spec: { selector: { matchLabels: labels }, template: { ...spec.template, metadata: { labels } } },
-    });
-    await s.until('the site b rejects its copy', () => releases()[0]?.pending?.reason === 'ApplyFailed');
+      await s.write('POST', DEPLOYMENTS, {
+        metadata: { name: 'api', annotations },
+        spec: { selector: { matchLabels: labels }, template: { ...spec.template, metadata: { labels } } },
+      });
+      await s.until('the site b rejects its copy', () => releases()[0]?.pending?.reason === 'ApplyFailed');
       remote.cut = 'both';
       await s.until('a silent site is noticed', () => !s.isReady('b'));
       await s.sleep(60_000);

@@ -17,6 +17,7 @@ import { sizeOf } from './allocation/shares.js';
 import { DependencyReconciler } from './dependency-reconciler.js';
 import type { FederationDependencies } from './federation-controller.js';
 import { HubViews } from './hub-views.js';
+import { LastingErrors } from './lasting-errors.js';
 import type { ObjectState } from './object-plan.js';
 import { admitOverrides } from './objects/admit-overrides.js';
 import { addressOf, idOf } from './objects/object-id.js';
@@ -49,6 +50,7 @@ export class Hub {
   readonly #running = new Set<string>();
   readonly #reporter: ObjectReporter;
   readonly #releases: ReleaseChecks;
+  readonly #errors: LastingErrors;
   #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
 
   constructor(
@@ -68,6 +70,7 @@ export class Hub {
     const { pending } = this.#reporter;
     this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending, running });
     this.#workloads = new WorkloadReconciler({ views, auctions, timers, clock, storeGenerationOf });
+    this.#errors = new LastingErrors(clock);
     this.#dependencies = new DependencyReconciler(views, kinds);
   }
 
@@ -135,7 +138,7 @@ export class Hub {
       const placed = { ...state, scope: { members: scope.recipients } };
       const retryMs = await admitOverrides(state.renderer, placed, client, this.context.clock.monotonic());
       const reconciler = workloadClassOfKind(source.kind) ? this.#workloads : this.#dependencies;
-      const result = await reconciler.reconcile(state, client);
+      const result = this.#errors.addTo(await reconciler.reconcile(state, client), state);
       this.#reporter.report(state, result);
       const recheckMs = Math.min(
         result.recheckMs ?? Infinity,
@@ -172,6 +175,7 @@ export class Hub {
     for (const known of [this.#renderers, this.#sizes]) known.delete(id);
     this.#workloads.forget(id);
     this.#dependencies.forget(id);
+    this.#errors.forget(id);
     this.#reporter.forget(id);
     await inBatches(works, async (work) => retirementWrite(work, removalCauseOf(source, work))?.(client));
     return done;

@@ -22,5 +22,18 @@ const waiting = byCondition(
   15 * MINUTE,
 );
 
-export const findInHelmChart = (chart: KubeObject): Finding[] =>
-  conditionWith(chart, 'Ready', 'Unknown')?.reason === 'DependencyNotReady' ? waiting(chart) : failed(chart);
+/** The grace period covers Helm's own wait, and most staged rollouts. */
+const unconfirmed = byCondition(
+  'Ready',
+  'Unknown',
+  'HelmChartFailed',
+  'The members or sites have not accepted the release',
+  "Check the namespace's Placements, and what the message names.",
+  15 * MINUTE,
+);
+
+export function findInHelmChart(chart: KubeObject): Finding[] {
+  const reason = conditionWith(chart, 'Ready', 'Unknown')?.reason;
+  if (reason === 'DependencyNotReady') return waiting(chart);
+  return reason === 'PlacementUnknown' ? unconfirmed(chart) : failed(chart);
+}
