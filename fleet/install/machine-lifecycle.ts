@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { ForegroundClock, pollUntil } from '../../runtime/process/clock.js';
+import { ForegroundClock, pollUntil, SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { finishInterruptedInstall, installPackages } from '../../server/dependencies/install-dependencies.js';
@@ -22,6 +22,8 @@ import { clearProcessStatus, readProcessStatus } from '../state/process-status.j
 
 /** A single-board computer with an SD card, or an emulated machine, needs minutes. */
 const readyDeadlineMs = 300_000;
+/** Processes usually wait for each other for less time. */
+const explainAfterMs = 30_000;
 const intervalMs = 200;
 const stopDeadlineMs = 90_000;
 
@@ -65,7 +67,18 @@ export async function startMachine(
   ]);
   const processes = isControlPlane ? troupeProcesses(new FleetDirectory(fleet).read()) : ['node'];
   const kubeconfig = isControlPlane ? [new FleetDirectory(fleet).kubeconfig] : [];
-  await progress.step(`Starting ${processes.join(', ')}`, () => waitUntilReady(data, processes, kubeconfig, findExit));
+  const explanation = new SystemClock().after(explainAfterMs, () => {
+    for (const line of describeUnready(data, processes)) progress.print(`  ${line}`);
+  });
+  await progress
+    .step(`Starting ${processes.join(', ')}`, () => waitUntilReady(data, processes, kubeconfig, findExit))
+    .finally(() => explanation.cancel());
+}
+
+/** Returns the last output line of each process that is not ready. */
+function describeUnready(data: string, processes: readonly string[]): string[] {
+  const { ready, last } = readProcessStatus(data);
+  return processes.filter((name) => !ready.includes(name)).map((name) => `${name}: ${last[name] ?? 'no output'}`);
 }
 
 /** Containers keep running. `meanwhile` runs while all processes are stopped. Resolves when they are ready again. */
@@ -111,8 +124,7 @@ export async function waitUntilReady(
   const advice = `See ${log} for details, fix the cause, and repeat the command`;
   let details: string[] = [];
   const isReady = async () => {
-    const { ready, last } = readProcessStatus(data);
-    details = processes.filter((name) => !ready.includes(name)).map((name) => `${name}: ${last[name] ?? 'no output'}`);
+    details = describeUnready(data, processes);
     if (details.length === 0 && files.every((file) => existsSync(file))) return true;
     const exit = await findExit?.();
     if (exit !== undefined) throw new Error(`${exit}. ${advice}`);

@@ -47,10 +47,10 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   try {
     await run(() => versions.select(to));
   } catch (error) {
+    const cause = `${to} failed to start: ${(error as Error).message}`;
+    progress.print(`Rolling back to ${from}, because ${cause}`);
     await run(() => versions.restoreSelection(selection));
-    throw new Error(
-      `rolled ${fleet.machine} back to ${from}, because ${to} failed to start: ${(error as Error).message}`,
-    );
+    throw new Error(`rolled ${fleet.machine} back to ${from}, because ${cause}`);
   }
   progress.print(
     `${fleet.machine} runs ${to}. Repeat this on each remaining machine, one at a time.\n\`${commandLine('upgrade', ['back'])}\` returns to ${from}, until \`${commandLine('upgrade', ['finish'])}\` switches the cluster to a newer storage format.`,
