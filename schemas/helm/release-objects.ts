@@ -10,6 +10,10 @@ export type ReleaseObjects = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** A record then takes about as long to parse as a request's body. */
 const PARSED_LENGTH_MAX = 4 * 1024 * 1024;
+/** A small Secret can unpack to much more. The list, of about 10,000 objects, then takes no more memory than a large one. */
+const LISTED_BYTES_MAX = 1024 * 1024;
+/** What an entry costs besides its text. */
+const ENTRY_BYTES = 64;
 /** Each reconcile of a HelmChart reads them all. */
 const NAMESPACES_MAX = 1_000;
 /** The top-level fields that make up most of a manifest, each up to the next one. */
@@ -27,12 +31,15 @@ export function listReleaseObjects(secret: KubeObject): ReleaseObjects {
   if (documents.length > DOCUMENTS_MAX) throw new RangeError(`it has more than ${DOCUMENTS_MAX} documents`);
   const home = secret.metadata.namespace!;
   const objects = new Map<string, Set<string>>([[home, new Set()]]);
+  let listedBytes = 0;
   for (const { apiVersion, kind, metadata } of parseHeads(documents).flatMap(itemsOf).filter(isJsonObject)) {
     if (typeof apiVersion !== 'string' || typeof kind !== 'string' || !isJsonObject(metadata)) continue;
     const { namespace: named, name } = metadata;
     if (typeof name !== 'string') continue;
     const namespace = typeof named === 'string' && named !== '' ? named : home;
     const reference = referenceOf(apiVersion.split('/').at(-2) ?? '', kind, name);
+    listedBytes += ENTRY_BYTES + reference.length + (objects.has(namespace) ? 0 : namespace.length);
+    if (listedBytes > LISTED_BYTES_MAX) throw new RangeError('it has too many objects');
     objects.set(namespace, (objects.get(namespace) ?? new Set<string>()).add(reference));
   }
   if (objects.size > NAMESPACES_MAX) throw new RangeError(`it has more than ${NAMESPACES_MAX} namespaces`);

@@ -205,6 +205,18 @@ story('a release of another namespace is reported, but only with its own objects
   await s.until(rule, () => states() === 'ApplyFailed');
 });
 
+story('a release of another namespace does not learn why a member rejects a hook', async (s, rule) => {
+  const [a] = await s.join(10, {});
+  await s.place({});
+  reject(a, 'ConfigMap');
+  await s.create('ConfigMap', '', { metadata: { name: 'hook', annotations: { 'helm.sh/hook': 'pre-install' } } });
+  await s.request('POST', '/api/v1/namespaces', { metadata: { name: 'ops' } });
+  await s.request('POST', '/api/v1/namespaces/ops/secrets', recordOf(1, [], ['ConfigMap/hook']));
+  const pending = () => (s.get('Placement', 'default') as Placement).status?.releases?.[0]?.pending;
+  await s.until(rule, () => pending()?.reason === 'ApplyFailed');
+  s.expect(rule, pending()!.message.includes('rejected by'), false);
+});
+
 story('an error that a member keeps retrying becomes a problem', async (s, rule) => {
   const [a] = await s.join(10, {});
   await s.place({});

@@ -19,6 +19,7 @@ import { unusedSettingsOf } from './unused-settings.js';
 
 const PENDING_MAX = 20;
 const STAGES_MAX = 100;
+const HIDDEN = "not accepted; the Placement's status.pending has the cause";
 
 export interface DeployedRecord extends Pick<PlacementRelease, 'name' | 'recordUid'> {
   readonly namespace: string;
@@ -147,10 +148,16 @@ function withPending(
     )
     .sort((a, b) => urgencyOf(b.pending) - urgencyOf(a.pending));
   return releases.map((record) => {
-    const pending = candidates.find(({ helm }) => belongsTo(helm, record))?.pending;
+    const found = candidates.find(({ helm }) => belongsTo(helm, record));
+    const pending =
+      found && (isForeignHook(found.helm, record) ? { ...found.pending, message: HIDDEN } : found.pending);
     return { name: record.name, recordUid: record.recordUid, ...(pending && { pending }) };
   });
 }
+
+/** Nothing proves that such a hook is the record's, so the record's readers may not learn what members say about it. */
+const isForeignHook = ({ namespace, releaseNamespace }: HelmObject, record: DeployedRecord): boolean =>
+  releaseNamespace === undefined && namespace !== record.namespace;
 
 /** A list is cut off, so it begins with what needs action. */
 function urgencyOf(object: PendingObject): number {

@@ -39,3 +39,8 @@ test('a large spec is skipped, and as much metadata is refused', (t) => {
   t.deepEqual(list(`apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n${bulk}`), ['home /Pod/a']);
   t.throws(() => list(`metadata:\n${bulk}`), { instanceOf: RangeError });
 });
+
+test('a record that lists more than a Secret could hold is refused', (t) => {
+  const documents = Array.from({ length: 1_100 }, (_, i) => `---\n${secretNamed(`${'a'.repeat(1_000)}${i}`)}\n`);
+  t.throws(() => list(documents.join('')), { instanceOf: RangeError, message: /too many objects/ });
+});
