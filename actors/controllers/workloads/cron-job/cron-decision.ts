@@ -9,6 +9,9 @@ import { type CronTally, tallyCronJob, cronStatus } from './cron-status.js';
 import { dueTime } from './due-time.js';
 import { scheduledJob } from './scheduled-job.js';
 
+/** How often a due run checks whether its site has returned. */
+const SITE_CHECK_MS = 15_000;
+
 /** The part of the plan that depends on the schedule. */
 interface Turn extends Pick<CronPlan, 'create' | 'requeueAtMs'> {
   readonly events?: readonly CronEvent[];
@@ -58,14 +61,19 @@ function dueTurn(seen: CronObservation, tally: CronTally, schedule: Schedule): T
   }
   const turn = runAt(seen, tally, dueMs);
   const missedAtMs = deadlineMs === undefined ? undefined : deadlineMs + 1;
-  return { ...turn, events: turn.events ?? events, requeueAtMs: soonest([requeueAtMs, missedAtMs]) };
+  return { ...turn, events: turn.events ?? events, requeueAtMs: soonest([requeueAtMs, missedAtMs, turn.requeueAtMs]) };
 }
 
-function runAt({ cronJob, jobs }: CronObservation, { active }: CronTally, dueMs: number): Turn {
+function runAt({ cronJob, jobs, offlineSite, nowMs }: CronObservation, { active }: CronTally, dueMs: number): Turn {
   const { concurrencyPolicy } = cronJob.spec;
   const create = scheduledJob(cronJob, dueMs);
   // Job names have minute resolution, so `@every 10s` creates at most one Job per minute.
   if (jobs.some(({ metadata }) => metadata.name === create.metadata.name)) return { events: [] };
+  // The Jobs would pile up, and all run at once when the site returns.
+  if (offlineSite !== undefined) {
+    const message = `Not starting job because site ${offlineSite} is offline; only the latest missed run will start`;
+    return { events: [normal('SiteOffline', message, offlineSite)], requeueAtMs: nowMs + SITE_CHECK_MS };
+  }
   if (concurrencyPolicy === 'Forbid' && active.length > 0) {
     const message = 'Not starting job because prior execution is running and concurrency policy is Forbid';
     return { events: [normal('JobAlreadyActive', message, `${dueMs}`)] };

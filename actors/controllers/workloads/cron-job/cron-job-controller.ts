@@ -18,6 +18,8 @@ import {
   keyOfObject,
   type ObjectKey,
 } from '../../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../../schemas/sites/site.js';
+import { isSiteOnline, siteNodesView } from '../../nodes/site-nodes-view.js';
 import { isAlreadyExists, isNamespaceTerminating, messageOf, unlessGone } from '../../write-errors.js';
 import { jobsView } from '../job/job-workload.js';
 import type { EventText } from '../pod-event-messages.js';
@@ -68,10 +70,17 @@ export class CronJobController implements Controller {
     }
     const jobs = [...this.#jobs.by('owner', cronJob.metadata.uid)];
     const missing = await this.#missingOf(cronJob, client);
+    const offlineSite = await this.#findOfflineSite(cronJob);
     const { clock } = this.#context;
-    const plan = decideCronJob({ cronJob, jobs, missing, firstStartMs, nowMs: clock.now() });
+    const plan = decideCronJob({ cronJob, jobs, missing, firstStartMs, offlineSite, nowMs: clock.now() });
     await this.#applyPlan(cronJob, plan, client);
     return plan.requeueAtMs === undefined ? done : again(Math.max(1, plan.requeueAtMs - clock.now()));
+  }
+
+  async #findOfflineSite({ spec }: CronJob): Promise<string | undefined> {
+    const site = spec.jobTemplate.spec?.template.spec?.nodeSelector?.[SITE_LABEL];
+    if (site === undefined) return undefined;
+    return isSiteOnline(await this.#context.views.of(siteNodesView), site) ? undefined : site;
   }
 
   /** Enqueues all CronJobs after a clock jump. Timers notice neither a clock change nor a suspended machine. */

@@ -12,6 +12,8 @@ export interface CronObservation {
   /** When CronJobs first ran in this cluster. Runs that were due earlier are not started. */
   readonly firstStartMs: number;
   readonly nowMs: number;
+  /** The site to which its pods are bound, if that is offline. */
+  readonly offlineSite?: string | undefined;
 }
 
 /** An event that is recorded once per subject, however often it is observed. */

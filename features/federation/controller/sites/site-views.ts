@@ -5,29 +5,15 @@ import { isForSites } from '../../../../schemas/federation/federated-namespace.j
 import type { Placement } from '../../../../schemas/federation/placement.js';
 import { COPIED_TYPES, COPIED_WORKLOAD_TYPES } from '../../../../schemas/federation/site-copies.js';
 import { withSitesAsClusters } from '../../../../schemas/federation/site-placement.js';
-import { conditionOf } from '../../../../schemas/meta/conditions.js';
-import { keyOf, type Node, type ObjectKey } from '../../../../schemas/meta/object.js';
-import { SITE_LABEL, SITE_TYPE, siteOfNode } from '../../../../schemas/sites/site.js';
+import { keyOf, type ObjectKey } from '../../../../schemas/meta/object.js';
+import { SITE_LABEL, SITE_TYPE } from '../../../../schemas/sites/site.js';
+import { isSiteOnline, type SiteNode, siteNodesView } from '../../../../actors/controllers/nodes/site-nodes-view.js';
 import { type Autoscaler, AUTOSCALER_TYPE, HubViews, memberSpecs } from '../hub-views.js';
 import type { Member } from '../members.js';
 import { type CopiedTypeItem, copiedTypeView, type Copy, isOriginal, withoutOwners } from './copy-view.js';
 import { assertReadable } from '../../../../runtime/views/unreadable.js';
 import { RETAINED_TYPES, retainedFrom } from '../../../../schemas/federation/retained-objects.js';
 import { referencesIn } from '../objects/references.js';
-
-interface SiteNode {
-  readonly site: string;
-  readonly isReady: boolean;
-}
-
-const nodes: ViewSpec<SiteNode> = {
-  type: 'nodes',
-  project(object) {
-    const [site, ready] = [siteOfNode(object), conditionOf((object as Node).status?.conditions, 'Ready')];
-    return site === undefined ? undefined : { site, isReady: ready?.status === 'True' };
-  },
-  indexes: { site: ({ site }) => [site], ready: ({ site, isReady }) => (isReady ? [site] : []) },
-};
 
 /** Each is offline, because a projection cannot see the nodes. */
 const members: ViewSpec<Member> = {
@@ -86,7 +72,7 @@ export class SiteViews extends HubViews {
   }
 
   override async open(): ReturnType<HubViews['open']> {
-    this.nodes = await this.source.of(nodes);
+    this.nodes = await this.source.of(siteNodesView);
     for (const type of COPIED_TYPES) this.copied.set(type, await this.source.of(copiedTypeView(type)));
     this.retained = await Promise.all(retainedSpecs.map((spec) => this.source.of(spec)));
     return super.open();
@@ -97,10 +83,9 @@ export class SiteViews extends HubViews {
     assertReadable(this.nodes);
   }
 
-  /** A site is online while one of its nodes is ready. */
   override member(name: string): Member | undefined {
     const site = this.get('members', name);
-    if (!site || this.nodes.by('ready', name).next().done) return site;
+    if (!site || !isSiteOnline(this.nodes, name)) return site;
     if (!this.#online.has(site)) this.#online.set(site, { ...site, isActive: true, isSilent: false });
     return this.#online.get(site);
   }
