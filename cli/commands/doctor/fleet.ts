@@ -137,7 +137,7 @@ async function reachabilityFinding(directory: FleetDirectory, fleet: Fleet): Pro
   );
   const unreachable = (await Promise.all(answers)).flat();
   if (unreachable.length === 0) return ok('control plane', 'all control-plane nodes are reachable');
-  const fix = `start the machine, or replace it with \`${commandLine('machines', ['replace', 'NAME'])}\``;
+  const fix = `check this machine's link; otherwise start that machine, or replace it with \`${commandLine('machines', ['replace', 'NAME'])}\``;
   return bad('control plane', `no response from ${unreachable.join(', ')}`, fix);
 }
 

@@ -132,6 +132,6 @@ export async function removeMachine(name: string, options: GuardOptions & Abando
   const isWorker = removed.address === undefined && removed.nonVoting === undefined;
   const keys = isWorker ? '' : "; a control-plane node holds the cluster's keys until then";
   stdout.line(
-    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes${keys}.`,
+    `Removed ${name} from the cluster. Unless it is to rejoin, run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes${keys}.`,
   );
 }
