@@ -15,6 +15,7 @@ import { only } from './federation/trap-cases.js';
 import { CopiesStory, DEPLOYMENTS } from './sites/copies-story.js';
 import './sites/run-copies-simulation.js';
 
+// oxlint-disable-next-line typescript/unbound-method -- it is called with the `this` of the call that wraps it
 const { reconcile } = Hub.prototype;
 test.afterEach.always(() => void (Hub.prototype.reconcile = reconcile));
 

@@ -6,6 +6,7 @@ import { runStory } from './federation/run-federation-simulation.js';
 import { NAMESPACE } from './federation/sim-member.js';
 
 test("after an upgrade, a member's namespace gets the hub's UID, and no other Work is written", async (t) => {
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with the `this` of the call that wraps it
   const { get } = HubViews.prototype;
   t.teardown(() => void (HubViews.prototype.get = get));
   // A hub that cannot see kube-system writes the Works of an earlier version.

@@ -14,7 +14,7 @@ import type { ListLookup } from './finding.js';
 interface SecretUser {
   readonly type: string;
   readonly isAcrossNamespaces: boolean;
-  secretsOf(entry: CacheEntry): readonly ObjectKey[];
+  readonly secretsOf: (entry: CacheEntry) => readonly ObjectKey[];
 }
 
 function userOf<Item>(

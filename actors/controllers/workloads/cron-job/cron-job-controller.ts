@@ -19,7 +19,7 @@ import {
   type ObjectKey,
 } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
-import { isSiteOnline, siteNodesView } from '../../nodes/site-nodes-view.js';
+import { isSiteOnline, siteNodesView } from '../../site-nodes-view.js';
 import { isAlreadyExists, isNamespaceTerminating, messageOf, unlessGone } from '../../write-errors.js';
 import { jobsView } from '../job/job-workload.js';
 import type { EventText } from '../pod-event-messages.js';

@@ -7,7 +7,7 @@ import { COPIED_TYPES, COPIED_WORKLOAD_TYPES } from '../../../../schemas/federat
 import { withSitesAsClusters } from '../../../../schemas/federation/site-placement.js';
 import { keyOf, type ObjectKey } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL, SITE_TYPE } from '../../../../schemas/sites/site.js';
-import { isSiteOnline, type SiteNode, siteNodesView } from '../../../../actors/controllers/nodes/site-nodes-view.js';
+import { isSiteOnline, type SiteNode, siteNodesView } from '../../../../actors/controllers/site-nodes-view.js';
 import { type Autoscaler, AUTOSCALER_TYPE, HubViews, memberSpecs } from '../hub-views.js';
 import type { Member } from '../members.js';
 import { type CopiedTypeItem, copiedTypeView, type Copy, isOriginal, withoutOwners } from './copy-view.js';

@@ -10,9 +10,9 @@ function findIn(
   { home = 'shop', manifest = '' } = {},
 ): Promise<Rejection | undefined> {
   const metadata = { name: 'p', namespace: 'shop', generation: 2 };
-  async function of({ project }: ViewSpec<unknown>): Promise<object> {
+  async function of(spec: ViewSpec<unknown>): Promise<object> {
     if (statuses instanceof Error) throw statuses;
-    return { by: () => statuses.map((status) => project({ metadata, status } as never, 'shop/p')) };
+    return { by: () => statuses.map((status) => spec.project({ metadata, status } as never, 'shop/p')) };
   }
   async function read(type: string, key: string): Promise<object> {
     if (type === 'namespaces')

@@ -1,8 +1,8 @@
 /** A view of the nodes that are in sites. */
-import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { conditionOf } from '../../../schemas/meta/conditions.js';
-import type { Node } from '../../../schemas/meta/object.js';
-import { siteOfNode } from '../../../schemas/sites/site.js';
+import type { View, ViewSpec } from '../../runtime/views/view.js';
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import type { Node } from '../../schemas/meta/object.js';
+import { siteOfNode } from '../../schemas/sites/site.js';
 
 export interface SiteNode {
   readonly site: string;
