@@ -79,6 +79,7 @@ export const releasedUpgrade: Scenario = async (lab, progress) => {
     const script = [...fetches, 'nslookup -type=a kubernetes.default.svc.cluster.local.'].join('; ');
     for (const { metadata } of items) await runClient(m1, 'exec', metadata.name, '--', 'sh', '-ec', script);
     const running = items.map(({ status }) => status.containerStatuses[0]!.containerID);
+    assert.ok(running.every(Boolean), 'the pods were listed before their containers had started');
     containers ??= running;
     assert.deepEqual(running, containers);
   };
