@@ -151,6 +151,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
       /^CustomResourceDefinition placements\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.replicas\.(description|enum\.[12]))$/,
   },
   {
+    by: "a Placement's status lists Helm releases",
+    change:
+      /^CustomResourceDefinition placements\.troupe\.dev (metadata\.annotations\.troupe\.dev\/schema-revision|spec\.\S+\.status\.properties\.releases)$/,
+  },
+  {
     by: "an Allocation's failure has a new field for its version",
     change:
       /^CustomResourceDefinition allocations\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.failures\.items\.properties\.version)$/,
