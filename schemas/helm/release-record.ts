@@ -1,4 +1,4 @@
-/** Decodes the record of a revision that Helm stores in a Secret. Whoever may write Secrets controls its content. */
+/** Decodes the record of a revision that Helm stores in a Secret. Its content is untrusted user input. */
 import { gunzipSync } from 'node:zlib';
 import type { KubeObject } from '../meta/object.js';
 import { parseBoundedJson } from './parse-bounded-json.js';

@@ -24,3 +24,16 @@ test("an offline site's CronJob creates no Jobs, and makes up for one run when t
   });
   t.is(failure, undefined);
 });
+
+test.serial('a CronJob whose site is mistyped still creates its Job', async (t) => {
+  const { failure } = await runHealingSimulation(1, async (shop) => {
+    await shop.open();
+    await shop.settle();
+    const containers = [{ name: 'report', image: 'report:1' }];
+    const template = { spec: { containers, restartPolicy: 'Never', nodeSelector: { [SITE_LABEL]: 'shpo' } } };
+    const spec = { schedule: '* * * * *', jobTemplate: { spec: { template } } };
+    await shop.write('POST', '/apis/batch/v1/namespaces/default/cronjobs', { metadata: { name: 'report' }, spec });
+    await shop.within(3 * MINUTE_MS, 'the Job is created', () => shop.hub.all('jobs.batch').length > 0);
+  });
+  t.is(failure, undefined);
+});

@@ -80,7 +80,10 @@ export class CronJobController implements Controller {
   async #findOfflineSite({ spec }: CronJob): Promise<string | undefined> {
     const site = spec.jobTemplate.spec?.template.spec?.nodeSelector?.[SITE_LABEL];
     if (site === undefined) return undefined;
-    return isSiteOnline(await this.#context.views.of(siteNodesView), site) ? undefined : site;
+    const nodes = await this.#context.views.of(siteNodesView);
+    // A site without nodes may be a typo, which the Job's unschedulable pod reveals.
+    const hasNodes = !nodes.by('site', site).next().done;
+    return hasNodes && !isSiteOnline(nodes, site) ? site : undefined;
   }
 
   /** Enqueues all CronJobs after a clock jump. Timers notice neither a clock change nor a suspended machine. */
