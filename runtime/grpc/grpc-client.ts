@@ -14,6 +14,8 @@ import type { Fields, Message } from './protobuf.js';
 /** Drivers in other languages reject an empty `:authority`, and a socket path does not provide one. */
 const AUTHORITY = 'http://localhost';
 
+const deadlineExceeded = (): GrpcError => new GrpcError(grpcCode.deadlineExceeded, 'context deadline exceeded');
+
 interface GrpcClientOptions {
   /** Without it, the process may exit during a call. With it, the client must be closed. */
   readonly keepsProcessAlive?: boolean;
@@ -39,12 +41,15 @@ export class GrpcClient {
     let reply: Message<A> | undefined;
     const onMessage = (message: Message<A>) => void (reply = message);
     const deadline = new AbortController();
-    const timer = this.clock.after(deadlineMs, () =>
-      deadline.abort(new GrpcError(grpcCode.deadlineExceeded, 'context deadline exceeded')),
-    );
+    const endMs = this.clock.monotonic() + deadlineMs;
+    const timer = this.clock.after(deadlineMs, () => deadline.abort(deadlineExceeded()));
     try {
       const either = signal ? AbortSignal.any([signal, deadline.signal]) : deadline.signal;
       await callOver(this.#connected(), { method, request, onMessage, deadlineMs }, either);
+    } catch (error) {
+      // At the deadline, grpc-go resets the stream without a status. A busy process sees that before its own timer.
+      const isClosed = error instanceof GrpcError && error.code === grpcCode.unavailable;
+      throw isClosed && this.clock.monotonic() >= endMs ? deadlineExceeded() : error;
     } finally {
       timer.cancel();
     }

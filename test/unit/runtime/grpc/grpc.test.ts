@@ -1,4 +1,5 @@
 import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, createServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -72,4 +73,27 @@ test('calls return a message or the status from the server, and time out at thei
   await asked;
   void clock.advance(1_001);
   await t.throwsAsync(late, { message: /code = DeadlineExceeded/ });
+});
+
+test("a stream that the server resets at the deadline has timed out, even if the client's timer is late", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'troupe-grpc-'));
+  const socket = join(folder, 's');
+  const clock = new ManualClock();
+  clock.after = () => ({ cancel() {} });
+  const client = new GrpcClient(socket, clock);
+  let answerAfterMs = 999;
+  const server = createServer().on('stream', (stream) => {
+    clock.jump(answerAfterMs);
+    stream.close(constants.NGHTTP2_CANCEL);
+  });
+  t.teardown(() => {
+    client.close();
+    server.close();
+    rmSync(folder, { recursive: true });
+  });
+  await new Promise<void>((resolve) => server.listen(socket, resolve));
+  const method = { path: '/s/Wait', request: fields, reply: fields };
+  await t.throwsAsync(client.call(method, {}, 1_000), { message: /code = Unavailable/ });
+  answerAfterMs = 1_000;
+  await t.throwsAsync(client.call(method, {}, 1_000), { message: /code = DeadlineExceeded/ });
 });
