@@ -296,6 +296,15 @@ test.serial(
       await s.until('a silent site is noticed', () => !s.isReady('b'));
       await s.sleep(60_000);
       t.is(releases()[0]?.pending?.reason, 'ApplyFailed');
+      const before = s.cluster.serving;
+      s.cluster.arm('step', 1);
+      await s.sleep(60_000);
+      t.not(s.cluster.serving, before);
+      t.is(releases()[0]?.pending?.reason, 'ApplyFailed', 'a restarted controller finds the rejection again');
+      const placement = `/apis/troupe.dev/v1/namespaces/${NAMESPACE}/placements/default`;
+      await s.write('PATCH', placement, { spec: { overrides: null } });
+      await s.until('the corrected release is accepted', () => releases().some(({ pending }) => !pending));
+      t.false(s.all('deployments.apps').some(({ metadata }) => metadata.name === 'api--b'));
     }
     let isOver = false;
     run().then(

@@ -10,7 +10,7 @@ import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { inBatches } from '../../../../actors/controllers/in-batches.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import type { Member } from '../members.js';
-import { type ObjectState, renderFor } from '../object-plan.js';
+import type { ObjectState } from '../object-plan.js';
 import { idOf } from '../objects/object-id.js';
 import type { Rendered } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
@@ -124,17 +124,13 @@ export function isDeselected({ scope, views }: CopyState, { site }: Copy): boole
 
 /** Returns the delay after which the object must be reconciled again, or Infinity. */
 export async function writeCopies(
-  { source, scope, renderer, copies, writer, epoch }: CopyState,
+  { source, copies, writer, epoch }: CopyState,
   targets: readonly CopyTarget[],
   removed: readonly Copy[],
   client: ResourceClient,
 ): Promise<number> {
-  function keepsRejection(member: Member): boolean {
-    const rejection = member.isActive ? undefined : writer.rejectionIn(member.name);
-    return rejection !== undefined && rejection.revision === renderFor(renderer, member)?.revision;
-  }
   const sites = targets.map(({ site }) => site);
-  writer.retain([...sites, ...[...scope.members.values()].filter(keepsRejection).map(({ name }) => name)]);
+  writer.retain(sites);
   const writes = targets.flatMap((target) => writer.plan(source, target, copies.get(target.site), epoch) ?? []);
   // A copy that has changed meanwhile causes another reconcile.
   await inBatches(writes, (write) => unlessGone(write(client), [409]));

@@ -62,14 +62,18 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
     await commitAllocation(client, views, source, spec, undefined);
   }
   const wanted = targetsOf(before, assignment, step && { approved: approved!, step });
+  const targetOf = (member: Member): CopyTarget => copyTargetOf(state, member, wanted.get(member.name)!, latest);
+  const targets = members.filter(({ isActive }) => isActive).map(targetOf);
   // The copy of an offline site is not touched: its controller would replace the pods that still run there.
-  const targets = members
-    .filter(({ isActive }) => isActive)
-    .map((member) => copyTargetOf(state, member, wanted.get(member.name)!, latest));
+  const trials = members
+    .filter((member) => !member.isActive && isDueForLatest(renderer, member, wanted.get(member.name)!))
+    .map((member) => ({ ...targetOf(member), isTrial: true }));
   const { removed, problems } = removalsOf(state, memory);
   const due = outsideQueues(state, targets);
   problems.push(...due.waiting);
-  memory.recheckAfter(await writeCopies(state, due.targets, removed, client));
+  memory.recheckAfter(
+    await writeCopies(state, [...due.targets, ...outsideQueues(state, trials).targets], removed, client),
+  );
   const after = describe();
   // A rejection changes no view, but may halt the rollout.
   if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
@@ -88,6 +92,9 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   };
   return reportWorkload(after, assignment, report);
 }
+
+const isDueForLatest = (renderer: Renderer, member: Member, { rendered }: Target): boolean =>
+  rendered !== undefined && rendered.revision === renderFor(renderer, member)?.revision;
 
 function removalsOf(state: CopyState, memory: WorkloadMemory) {
   const { source, scope, copies, pace } = state;

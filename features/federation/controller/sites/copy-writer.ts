@@ -35,14 +35,18 @@ export interface CopyTarget {
   readonly approvedRevision?: string | undefined;
   readonly selector?: string;
   readonly nameInSite: NameInSite;
+  /** The copy must not change, so a dry run only finds out whether the API would reject the version. */
+  readonly isTrial?: boolean;
 }
+
+type CopyWrite = (client: ResourceClient) => Promise<void>;
 
 interface Attempt {
   readonly inputs: string;
   readonly revision: string;
   /** That of the stored copy, which has the defaults and the changes of admission. */
   readonly fingerprint?: string;
-  readonly rejection?: { readonly message: string; readonly retries: number; readonly retryAtMs: number };
+  readonly rejection?: { readonly message: string; readonly retries: number; readonly retryAtMs: number } | undefined;
 }
 
 export class CopyWriter {
@@ -74,7 +78,8 @@ export class CopyWriter {
    * Returns undefined if nothing is to be written now. `epoch` must change whenever a result of `nameInSite` may have.
    * The write throws ConflictError if the copy has changed meanwhile.
    */
-  plan(source: Source, target: CopyTarget, copy: Copy | undefined, epoch: number) {
+  plan(source: Source, target: CopyTarget, copy: Copy | undefined, epoch: number): CopyWrite | undefined {
+    if (target.isTrial) return this.#planTrial(source, target, copy);
     const { site, rendered, replicas, scaledFrom, selector = '' } = target;
     const isScaled = replicas === undefined || (replicas === copy?.object.replicas && scaledFrom === copy.scaledFrom);
     const revision = rendered?.revision ?? copy?.revision;
@@ -90,20 +95,41 @@ export class CopyWriter {
       copy.selector === selector &&
       copy.originalUid === source.object.metadata.uid;
     if (isCurrent && known?.fingerprint === copy.fingerprint) return undefined;
-    return async (client: ResourceClient): Promise<void> => {
-      try {
+    return (client) =>
+      this.#attempt(site, { inputs, revision, rejection: known?.rejection }, async () => {
         const wanted = rendered && wantedCopyOf(source, target, rendered);
         const isEqual = isCurrent && wanted && fingerprintOf(source.type, wanted) === copy.fingerprint;
-        const fingerprint = isEqual ? copy.fingerprint : await writeCopy(client, source.type, copy, wanted, target);
-        this.#attempts.set(site, { inputs, revision, fingerprint });
-      } catch (error) {
-        const isRejected = error instanceof StatusError && (REJECTIONS.includes(error.code) || isAlreadyExists(error));
-        if (!isRejected || isNamespaceTerminating(error)) throw error;
-        const retries = (known?.rejection?.retries ?? -1) + 1;
-        const retryAtMs = this.clock.monotonic() + backOffMs(retries, RETRY_FIRST_MS, RETRY_MAX_MS);
-        this.#attempts.set(site, { inputs, revision, rejection: { message: error.message, retries, retryAtMs } });
-      }
-    };
+        return isEqual ? copy.fingerprint : writeCopy(client, source.type, copy, wanted, target);
+      });
+  }
+
+  /** A version that has passed is not tried again. */
+  #planTrial(source: Source, target: CopyTarget, copy: Copy | undefined): CopyWrite | undefined {
+    const { site, rendered } = target;
+    if (!rendered || copy?.isTerminating || copy?.revision === rendered.revision)
+      return void this.#attempts.delete(site);
+    const { revision } = rendered;
+    const inputs = `trial,${revision}`;
+    const last = this.#attempts.get(site);
+    const known = last?.inputs === inputs ? last : undefined;
+    if (known && (known.rejection?.retryAtMs ?? Infinity) > this.clock.monotonic()) return undefined;
+    return (client) =>
+      this.#attempt(site, { inputs, revision, rejection: known?.rejection }, () =>
+        writeCopy(client, source.type, copy, wantedCopyOf(source, target, rendered), target),
+      );
+  }
+
+  /** Remembers the fingerprint that `write` returns, or its rejection. `rejection` is the last one for these inputs. */
+  async #attempt(site: string, { inputs, revision, rejection }: Attempt, write: () => Promise<string>): Promise<void> {
+    try {
+      this.#attempts.set(site, { inputs, revision, fingerprint: await write() });
+    } catch (error) {
+      const isRejected = error instanceof StatusError && (REJECTIONS.includes(error.code) || isAlreadyExists(error));
+      if (!isRejected || isNamespaceTerminating(error)) throw error;
+      const retries = (rejection?.retries ?? -1) + 1;
+      const retryAtMs = this.clock.monotonic() + backOffMs(retries, RETRY_FIRST_MS, RETRY_MAX_MS);
+      this.#attempts.set(site, { inputs, revision, rejection: { message: error.message, retries, retryAtMs } });
+    }
   }
 }
 
@@ -142,22 +168,22 @@ async function writeCopy(
   type: string,
   copy: Copy | undefined,
   wanted: KubeObject | undefined,
-  { replicas, scaledFrom }: CopyTarget,
+  { replicas, scaledFrom, isTrial: dryRun = false }: CopyTarget,
 ): Promise<string> {
   const marked = (object: KubeObject) => annotated(object, SCALED_FROM_ANNOTATION, scaledFrom?.toString());
-  if (!copy) return fingerprintOf(type, (await client.create(type, marked(wanted!))).stored.object);
+  if (!copy) return fingerprintOf(type, (await client.create(type, marked(wanted!), { dryRun })).stored.object);
   const existing = (await client.read(type, copy.key))?.object;
   const now = existing && copyOf(type, existing);
   if (now?.uid !== copy.uid || now.revision !== copy.revision || now.object.replicas !== copy.object.replicas)
     throw new StatusError(409, 'Conflict', `${copy.key} has changed`);
-  if (type === 'jobs.batch' && wanted && (await waitsForWrongClaim(client, existing as Job, wanted))) {
+  if (type === 'jobs.batch' && wanted && !dryRun && (await waitsForWrongClaim(client, existing as Job, wanted))) {
     await deleteCopy(client, type, copy);
     throw new StatusError(409, 'Conflict', `${copy.key} is being replaced`);
   }
   const next = wanted
     ? updatedCopyOf(type, existing!, wanted)
     : { ...existing!, spec: { ...existing!['spec'], replicas } };
-  return fingerprintOf(type, (await client.replace(type, marked(next))).stored.object);
+  return fingerprintOf(type, (await client.replace(type, marked(next), { dryRun })).stored.object);
 }
 
 const claimKeysOf = (workload: KubeObject): string[] =>
