@@ -14,6 +14,7 @@ import { NAMESPACE, type SimMember } from './federation/sim-member.js';
 import { only } from './federation/trap-cases.js';
 import { CopiesStory, DEPLOYMENTS } from './sites/copies-story.js';
 import './sites/run-copies-simulation.js';
+import type { SiteMachine } from './sites/site-machine.js';
 
 // oxlint-disable-next-line typescript/unbound-method -- it is called with the `this` of the call that wraps it
 const { reconcile } = Hub.prototype;
@@ -256,13 +257,20 @@ for (const replicas of ['Duplicate', 'DuplicateAll', 'Divide'])
     await s.holdsFor(60_000, rule, () => stateOf(s, 1) === 'Accepted');
   });
 
-test.serial(
-  "a release for sites is accepted once each site has its copy, and an offline site's rejection lasts",
-  async (t) => {
+const SITES_PLACEMENT = `/apis/troupe.dev/v1/namespaces/${NAMESPACE}/placements/default`;
+
+const releasesOf = (s: CopiesStory) => (s.all(PLACEMENT_TYPE)[0] as Placement).status?.releases ?? [];
+
+const overrideInB = (name: string, patch: object) => [
+  { sites: { matchLabels: { [SITE_LABEL]: 'b' } }, target: { kind: 'Deployment', name }, patch },
+];
+
+/** Begins with an accepted release of the Deployment `web`. `remote` is the machine of the site b. */
+function siteStory(rule: string, run: (s: CopiesStory, remote: SiteMachine) => Promise<void>): void {
+  test.serial(rule, async (t) => {
     const world = new World(1);
     const s = new CopiesStory(world);
-    const releases = () => (s.all(PLACEMENT_TYPE)[0] as Placement).status?.releases ?? [];
-    async function run(): Promise<void> {
+    async function runWhole(): Promise<void> {
       const remote = await s.start();
       for (const { metadata, ...definition } of helmDefinitions)
         await s.write('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
@@ -277,41 +285,56 @@ test.serial(
         `/api/v1/namespaces/${NAMESPACE}/secrets`,
         recordOf(1, ['Deployment/web', 'Deployment/api']),
       );
-      await s.until('the release is accepted', () => releases().some(({ pending }) => !pending));
+      await s.until('the release is accepted', () => releasesOf(s).some(({ pending }) => !pending));
       t.is(s.deployment('web--c').spec?.template.spec?.containers[0]?.image, '2');
-      const patch = { spec: { minReadySeconds: -1 } };
-      const overrides = [
-        { sites: { matchLabels: { [SITE_LABEL]: 'b' } }, target: { kind: 'Deployment', name: 'api' }, patch },
-      ];
-      await s.write('PATCH', `/apis/troupe.dev/v1/namespaces/${NAMESPACE}/placements/default`, {
-        spec: { overrides, rollout: null },
-      });
-      const labels = { app: 'api' };
-      await s.write('POST', DEPLOYMENTS, {
-        metadata: { name: 'api', annotations },
-        spec: { selector: { matchLabels: labels }, template: { ...spec.template, metadata: { labels } } },
-      });
-      await s.until('the site b rejects its copy', () => releases()[0]?.pending?.reason === 'ApplyFailed');
-      remote.cut = 'both';
-      await s.until('a silent site is noticed', () => !s.isReady('b'));
-      await s.sleep(60_000);
-      t.is(releases()[0]?.pending?.reason, 'ApplyFailed');
-      const before = s.cluster.serving;
-      s.cluster.arm('step', 1);
-      await s.sleep(60_000);
-      t.not(s.cluster.serving, before);
-      t.is(releases()[0]?.pending?.reason, 'ApplyFailed', 'a restarted controller finds the rejection again');
-      const placement = `/apis/troupe.dev/v1/namespaces/${NAMESPACE}/placements/default`;
-      await s.write('PATCH', placement, { spec: { overrides: null } });
-      await s.until('the corrected release is accepted', () => releases().some(({ pending }) => !pending));
-      t.false(s.all('deployments.apps').some(({ metadata }) => metadata.name === 'api--b'));
+      await run(s, remote);
     }
     let isOver = false;
-    run().then(
+    runWhole().then(
       () => (isOver = true),
       (error: Error) => world.fail(error),
     );
     await world.run(() => isOver);
     t.is(world.failure, undefined);
-  },
-);
+  });
+}
+
+async function expectLastingRejection(s: CopiesStory, remote: SiteMachine): Promise<void> {
+  const isRejected = (): boolean => releasesOf(s)[0]?.pending?.reason === 'ApplyFailed';
+  await s.until('the site b rejects its copy', isRejected);
+  remote.cut = 'both';
+  await s.until('a silent site is noticed', () => !s.isReady('b'));
+  await s.sleep(60_000);
+  s.expect('the rejection lasts', isRejected());
+  const before = s.cluster.serving;
+  s.cluster.arm('step', 1);
+  await s.sleep(60_000);
+  s.expect('the control plane has restarted', s.cluster.serving !== before);
+  s.expect('a restarted controller finds the rejection again', isRejected());
+}
+
+siteStory("an offline site's rejection of a new workload lasts until that is corrected", async (s, remote) => {
+  const overrides = overrideInB('api', { spec: { minReadySeconds: -1 } });
+  await s.write('PATCH', SITES_PLACEMENT, { spec: { overrides, rollout: null } });
+  const labels = { app: 'api' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: '2' }] } };
+  await s.write('POST', DEPLOYMENTS, {
+    metadata: { name: 'api', annotations },
+    spec: { selector: { matchLabels: labels }, template },
+  });
+  await expectLastingRejection(s, remote);
+  await s.write('PATCH', SITES_PLACEMENT, { spec: { overrides: null } });
+  await s.until('the corrected release is accepted', () => releasesOf(s).some(({ pending }) => !pending));
+  const names = s.all('deployments.apps').map(({ metadata }) => metadata.name);
+  s.expect('an offline site gets no copy', !names.includes('api--b'));
+});
+
+siteStory("an offline site's rejection that has halted a staged rollout lasts", async (s, remote) => {
+  const rolling = (rollingUpdate: object) => ({ spec: { strategy: { rollingUpdate } } });
+  const overrides = overrideInB('web', rolling({ maxSurge: 0 }));
+  await s.write('PATCH', SITES_PLACEMENT, { spec: { overrides } });
+  await s.until('the override has arrived', () => s.deployment('web--b').spec?.strategy?.rollingUpdate?.maxSurge === 0);
+  await s.sleep(60_000);
+  await s.write('PATCH', `${DEPLOYMENTS}/web`, rolling({ maxUnavailable: 0 }));
+  await expectLastingRejection(s, remote);
+});

@@ -1,7 +1,7 @@
 /** Runs one workload in each selected site, in the stages of its rollout, and reports their combined status. */
 import type { Clock } from '../../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
+import type { AllocationSpec, RolloutFailure } from '../../../../schemas/federation/allocation.js';
 import { selectorText } from '../../../../schemas/meta/label-selector.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { allocationOf, commitAllocation } from '../allocation/allocation-record.js';
@@ -64,16 +64,11 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const wanted = targetsOf(before, assignment, step && { approved: approved!, step });
   const targetOf = (member: Member): CopyTarget => copyTargetOf(state, member, wanted.get(member.name)!, latest);
   const targets = members.filter(({ isActive }) => isActive).map(targetOf);
-  // The copy of an offline site is not touched: its controller would replace the pods that still run there.
-  const trials = members
-    .filter((member) => !member.isActive && isDueForLatest(renderer, member, wanted.get(member.name)!))
-    .map((member) => ({ ...targetOf(member), isTrial: true }));
+  const dryRuns = dryRunsOf(state, targetOf, step?.failures ?? []);
   const { removed, problems } = removalsOf(state, memory);
   const due = outsideQueues(state, targets);
   problems.push(...due.waiting);
-  memory.recheckAfter(
-    await writeCopies(state, [...due.targets, ...outsideQueues(state, trials).targets], removed, client),
-  );
+  memory.recheckAfter(await writeCopies(state, [...due.targets, ...dryRuns], removed, client));
   const after = describe();
   // A rejection changes no view, but may halt the rollout.
   if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
@@ -93,8 +88,26 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   return reportWorkload(after, assignment, report);
 }
 
-const isDueForLatest = (renderer: Renderer, member: Member, { rendered }: Target): boolean =>
-  rendered !== undefined && rendered.revision === renderFor(renderer, member)?.revision;
+/**
+ * The copy of an offline site is not touched: its controller would replace the pods that still run there. A dry run
+ * checks the current version, if the site is due for it or has failed with it.
+ */
+function dryRunsOf(
+  state: CopyState,
+  targetOf: (member: Member) => CopyTarget,
+  failures: readonly RolloutFailure[],
+): CopyTarget[] {
+  const failed = new Set(failures.map(({ name }) => name));
+  const offline = [...state.scope.members.values()].filter(({ isActive }) => !isActive);
+  const dryRuns = offline.flatMap((member) => {
+    const target = targetOf(member);
+    const rendered = renderFor(state.renderer, member);
+    const isDue = target.rendered?.revision === rendered?.revision;
+    if (!isDue && !failed.has(member.name)) return [];
+    return { ...target, rendered, nameInSite: namesInSite(state, member, rendered), isDryRun: true };
+  });
+  return state.source.type === 'jobs.batch' ? outsideQueues(state, dryRuns).targets : dryRuns;
+}
 
 function removalsOf(state: CopyState, memory: WorkloadMemory) {
   const { source, scope, copies, pace } = state;

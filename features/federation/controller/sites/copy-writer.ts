@@ -36,7 +36,7 @@ export interface CopyTarget {
   readonly selector?: string;
   readonly nameInSite: NameInSite;
   /** The copy must not change, so a dry run only finds out whether the API would reject the version. */
-  readonly isTrial?: boolean;
+  readonly isDryRun?: boolean;
 }
 
 type CopyWrite = (client: ResourceClient) => Promise<void>;
@@ -79,7 +79,7 @@ export class CopyWriter {
    * The write throws ConflictError if the copy has changed meanwhile.
    */
   plan(source: Source, target: CopyTarget, copy: Copy | undefined, epoch: number): CopyWrite | undefined {
-    if (target.isTrial) return this.#planTrial(source, target, copy);
+    if (target.isDryRun) return this.#planDryRun(source, target, copy);
     const { site, rendered, replicas, scaledFrom, selector = '' } = target;
     const isScaled = replicas === undefined || (replicas === copy?.object.replicas && scaledFrom === copy.scaledFrom);
     const revision = rendered?.revision ?? copy?.revision;
@@ -96,41 +96,49 @@ export class CopyWriter {
       copy.originalUid === source.object.metadata.uid;
     if (isCurrent && known?.fingerprint === copy.fingerprint) return undefined;
     return (client) =>
-      this.#attempt(site, { inputs, revision, rejection: known?.rejection }, async () => {
+      this.#attempt(target, { inputs, revision, rejection: known?.rejection }, async () => {
         const wanted = rendered && wantedCopyOf(source, target, rendered);
         const isEqual = isCurrent && wanted && fingerprintOf(source.type, wanted) === copy.fingerprint;
         return isEqual ? copy.fingerprint : writeCopy(client, source.type, copy, wanted, target);
       });
   }
 
-  /** A version that has passed is not tried again. */
-  #planTrial(source: Source, target: CopyTarget, copy: Copy | undefined): CopyWrite | undefined {
-    const { site, rendered } = target;
-    if (!rendered || copy?.isTerminating || copy?.revision === rendered.revision)
+  /** A dry run that has succeeded is not repeated. */
+  #planDryRun(source: Source, target: CopyTarget, copy: Copy | undefined): CopyWrite | undefined {
+    const { site, rendered, replicas } = target;
+    const isScaled = replicas === undefined || replicas === copy?.object.replicas;
+    if (!rendered || copy?.isTerminating || (copy?.revision === rendered.revision && isScaled))
       return void this.#attempts.delete(site);
     const { revision } = rendered;
-    const inputs = `trial,${revision}`;
+    const inputs = ['dry run', revision, replicas].join();
     const last = this.#attempts.get(site);
     const known = last?.inputs === inputs ? last : undefined;
     if (known && (known.rejection?.retryAtMs ?? Infinity) > this.clock.monotonic()) return undefined;
     return (client) =>
-      this.#attempt(site, { inputs, revision, rejection: known?.rejection }, () =>
+      this.#attempt(target, { inputs, revision, rejection: known?.rejection }, () =>
         writeCopy(client, source.type, copy, wantedCopyOf(source, target, rendered), target),
       );
   }
 
   /** Remembers the fingerprint that `write` returns, or its rejection. `rejection` is the last one for these inputs. */
-  async #attempt(site: string, { inputs, revision, rejection }: Attempt, write: () => Promise<string>): Promise<void> {
+  async #attempt(target: CopyTarget, attempt: Attempt, write: () => Promise<string>): Promise<void> {
+    const { site } = target;
+    const { inputs, revision, rejection } = attempt;
     try {
       this.#attempts.set(site, { inputs, revision, fingerprint: await write() });
     } catch (error) {
-      const isRejected = error instanceof StatusError && (REJECTIONS.includes(error.code) || isAlreadyExists(error));
-      if (!isRejected || isNamespaceTerminating(error)) throw error;
+      if (!(error instanceof StatusError && isRejected(error, target))) throw error;
       const retries = (rejection?.retries ?? -1) + 1;
       const retryAtMs = this.clock.monotonic() + backOffMs(retries, RETRY_FIRST_MS, RETRY_MAX_MS);
       this.#attempts.set(site, { inputs, revision, rejection: { message: error.message, retries, retryAtMs } });
     }
   }
+}
+
+/** A dry run that fails at an unreachable webhook confirms nothing, but must not hold up the other sites. */
+function isRejected(error: StatusError, { isDryRun = false }: CopyTarget): boolean {
+  if (isNamespaceTerminating(error)) return false;
+  return REJECTIONS.includes(error.code) || isAlreadyExists(error) || (isDryRun && error.code === 500);
 }
 
 export function wantedCopyOf(
@@ -168,7 +176,7 @@ async function writeCopy(
   type: string,
   copy: Copy | undefined,
   wanted: KubeObject | undefined,
-  { replicas, scaledFrom, isTrial: dryRun = false }: CopyTarget,
+  { replicas, scaledFrom, isDryRun: dryRun = false }: CopyTarget,
 ): Promise<string> {
   const marked = (object: KubeObject) => annotated(object, SCALED_FROM_ANNOTATION, scaledFrom?.toString());
   if (!copy) return fingerprintOf(type, (await client.create(type, marked(wanted!), { dryRun })).stored.object);
