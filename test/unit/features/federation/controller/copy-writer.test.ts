@@ -1,8 +1,13 @@
 import test from 'ava';
+import { Renderer } from '../../../../../features/federation/controller/objects/renderer.js';
+import { RemovalPace } from '../../../../../features/federation/controller/removal-pace.js';
+import type { CopyState } from '../../../../../features/federation/controller/sites/copy-plan.js';
 import { copyOf } from '../../../../../features/federation/controller/sites/copy-view.js';
+import { copyWorkload } from '../../../../../features/federation/controller/sites/copy-workload.js';
 import { CopyWriter, wantedCopyOf } from '../../../../../features/federation/controller/sites/copy-writer.js';
 import type { ResourceClient } from '../../../../../runtime/writes/resource-client.js';
 import { StatusError } from '../../../../../schemas/errors.js';
+import { kindByType } from '../../../../../schemas/kind-registry.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 type Plan = Parameters<CopyWriter['plan']>;
@@ -61,4 +66,36 @@ test('a dry run that fails at a webhook is reported, and repeated after a delay'
   clock.jump(writer.retryMsOf(['b']));
   await scaleTo(2);
   t.is(writer.rejectionIn('b'), undefined);
+});
+
+test("an offline site's rejection is reported while a deferred hook holds back the version", async (t) => {
+  const clock = new ManualClock();
+  const kind = kindByType(type)!;
+  const creationTimestamp = '2026-01-01T00:00:00Z';
+  const original = { ...object, metadata: { ...object.metadata, creationTimestamp } };
+  const hook = { key: 'shop/migrate--b', object: {}, deferral: { creationTimestamp, isBlocking: true } };
+  const state = {
+    source: { type, kind, namespace: 'shop', name: 'web', manifest: object, object: original },
+    scope: {
+      placements: [{ metadata: { name: 'default' }, spec: { sites: {} } }],
+      members: new Map([['b', { name: 'b', labels: {}, isActive: false }]]),
+    },
+    renderer: new Renderer(kind, { manifest: object, overrides: [] }),
+    copies: new Map(),
+    writer: new CopyWriter(clock),
+    pace: new RemovalPace(clock),
+    views: { has: () => false, get: () => undefined, by: () => [], deferredIn: () => [hook] },
+  } as unknown as CopyState;
+  const requests: unknown[] = [];
+  const client = {
+    async create(created: string, { metadata }: typeof object, options: object) {
+      if (created !== type) return; // The original's ReplicaSet.
+      requests.push([metadata.name, options]);
+      throw new StatusError(403, 'Forbidden', 'denied');
+    },
+    replace: async () => {},
+  } as unknown as ResourceClient;
+  const { problems } = await copyWorkload(state, client, clock);
+  t.deepEqual(requests, [['web--b', { dryRun: true }]]);
+  t.deepEqual(problems[0], { reason: 'ApplyFailed', message: 'rejected by b: denied' });
 });
