@@ -338,3 +338,20 @@ siteStory("an offline site's rejection that has halted a staged rollout lasts", 
   await s.write('PATCH', `${DEPLOYMENTS}/web`, rolling({ maxUnavailable: 0 }));
   await expectLastingRejection(s, remote);
 });
+
+siteStory('a dry run rejects a staged release from its start, and halts no other site', async (s, remote) => {
+  const overrides = overrideInB('web', { spec: { strategy: { rollingUpdate: { maxSurge: 0 } } } });
+  await s.write('PATCH', SITES_PLACEMENT, { spec: { overrides } });
+  await s.until('the override has arrived', () => s.deployment('web--b').spec?.strategy?.rollingUpdate?.maxSurge === 0);
+  remote.cut = 'both';
+  await s.until('a silent site is noticed', () => !s.isReady('b'));
+  const template = { spec: { containers: [{ name: 'web', image: '3' }] } };
+  const spec = { template, minReadySeconds: 60, strategy: { rollingUpdate: { maxUnavailable: 0 } } };
+  await s.write('PATCH', `${DEPLOYMENTS}/web`, { spec });
+  await s.sleep(20_000);
+  s.expect('the first stage is in progress', s.deployment('web--c').spec?.minReadySeconds !== 60);
+  s.expect('the rejection is known', releasesOf(s)[0]?.pending?.reason === 'ApplyFailed');
+  await s.until('the last stage gets the version', () => s.deployment('web--c').spec?.minReadySeconds === 60);
+  await s.sleep(120_000);
+  s.expect('the rejection lasts', releasesOf(s)[0]?.pending?.reason === 'ApplyFailed');
+});

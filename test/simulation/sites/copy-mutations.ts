@@ -16,6 +16,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'const targets = members.map((one) => ({ ...one, isActive: true }))',
   ],
   ['the dry run for an offline site changes its copy', WORKLOAD, 'isDryRun: true', 'isDryRun: false'],
+  ['the dry run for an offline site halts a rollout', WORKLOAD, '!writer.wasDryRun(site)', 'true'],
   ['a site that returns misses the approved version', WORKLOAD, 'isAbandoned ?', 'true ?'],
   ['an outage counts as a failed rollout', WORKLOAD, 'return leftMs > 0', 'return false'],
   [

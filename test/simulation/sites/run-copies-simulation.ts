@@ -8,9 +8,10 @@ import '../../../features/federation/controller/hub.js';
 import '../../../features/federation/controller/retention/retain-object.js';
 import '../../../schemas/federation/validate-placement.js';
 import type { Deployment } from '../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../../../simulator/world/world.js';
-import { CopiesStory, DEADLINE_SECONDS } from './copies-story.js';
+import { CopiesStory, DEADLINE_SECONDS, DEPLOYMENTS } from './copies-story.js';
 import { changeConfiguration, failMissedHook, missJobs, skipObsoleteHooks, uninstall } from './copy-releases.js';
 import type { SiteMachine } from './site-machine.js';
 
@@ -31,8 +32,8 @@ export async function runCopiesSimulation(seed: number): Promise<SeedReport> {
 
 async function run(story: CopiesStory): Promise<void> {
   const remote = await story.start();
-  for (const part of [rollOut, changeConfiguration, missJobs, skipObsoleteHooks, failMissedHook, uninstall])
-    await part(story, remote);
+  const parts = [rollOut, failDryRun, changeConfiguration, missJobs, skipObsoleteHooks, failMissedHook, uninstall];
+  for (const part of parts) await part(story, remote);
 }
 
 async function rollOut(s: CopiesStory, remote: SiteMachine): Promise<void> {
@@ -68,4 +69,27 @@ async function rollOut(s: CopiesStory, remote: SiteMachine): Promise<void> {
     'an outage fails no rollout',
     originals.every((one) => s.reason(one) !== 'ProgressDeadlineExceeded'),
   );
+}
+
+/** The override and the version are valid alone, but together they let no pod be replaced. */
+async function failDryRun(s: CopiesStory, remote: SiteMachine): Promise<void> {
+  const placement = '/apis/troupe.dev/v1/namespaces/shop/placements/default';
+  const rolling = (rollingUpdate: object) => ({ spec: { strategy: { rollingUpdate } } });
+  const override = {
+    sites: { matchLabels: { [SITE_LABEL]: 'b' } },
+    target: { kind: 'Deployment', name: 'web' },
+    patch: rolling({ maxSurge: 0 }),
+  };
+  remote.cut = 'both';
+  await s.until('a silent site is noticed', () => !s.isReady('b'));
+  await s.write('PATCH', placement, { spec: { overrides: [override] } });
+  await s.write('PATCH', `${DEPLOYMENTS}/web`, rolling({ maxUnavailable: 0 }));
+  await s.setImage('strict');
+  await s.until('a dry run halts no rollout', () => s.images() === 'a=strict b=3 c=strict');
+  await s.write('PATCH', placement, { spec: { overrides: null } });
+  await s.write('PATCH', `${DEPLOYMENTS}/web`, rolling({ maxUnavailable: '25%' }));
+  await s.setImage('3');
+  await s.until('the corrected version is approved', () => s.images() === 'a=3 b=3 c=3' && s.isRolledOut());
+  remote.cut = 'none';
+  await s.until('the site returns', () => s.isReady('b') && s.isRolledOut());
 }

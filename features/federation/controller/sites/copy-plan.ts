@@ -43,11 +43,16 @@ export function withinNodeSelector(scope: Scope, manifest: Manifest): Scope {
 }
 
 /** Describes each selected site's copy as a member's Work, so that stages and statuses follow the same rules. */
-export function asWorks(state: CopyState, adjust: (work: WorkItem) => WorkItem = (work) => work): ObjectState {
+export function asWorks(
+  state: CopyState,
+  adjust: (work: WorkItem) => WorkItem = (work) => work,
+  showsRejection: (site: string) => boolean = () => true,
+): ObjectState {
   const { source, scope, renderer, copies, writer } = state;
   const works = new Map<string, WorkItem>();
   for (const member of scope.members.keys()) {
-    const [copy, rejected] = [copies.get(member), writer.rejectionIn(member)];
+    const copy = copies.get(member);
+    const rejected = showsRejection(member) ? writer.rejectionIn(member) : undefined;
     if (!copy && !rejected) continue;
     const work: WorkItem = {
       key: copy?.key ?? '',

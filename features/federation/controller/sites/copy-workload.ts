@@ -1,7 +1,7 @@
 /** Runs one workload in each selected site, in the stages of its rollout, and reports their combined status. */
 import type { Clock } from '../../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import type { AllocationSpec, RolloutFailure } from '../../../../schemas/federation/allocation.js';
+import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
 import { selectorText } from '../../../../schemas/meta/label-selector.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { allocationOf, commitAllocation } from '../allocation/allocation-record.js';
@@ -28,24 +28,27 @@ import { outsideQueues } from './deferred-queue.js';
 const approvedRenderers = new WeakMap<object, Renderer>();
 
 export async function copyWorkload(state: CopyState, client: ResourceClient, clock: Clock): Promise<ObjectResult> {
-  const { source, scope, renderer, views } = state;
+  const { source, scope, renderer, views, writer } = state;
   const memory = new WorkloadMemory(clock);
   const isAutoscaled =
     isMemberScaled(source) || views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
   const members = [...scope.members.values()];
   const assignment: Assignment = { mode: 'Duplicate', shares: new Map(), members, isAutoscaled };
-  const describe = () =>
-    asWorks(state, (work) => ({
-      ...work,
-      memberOwnsReplicas: isAutoscaled || work.memberOwnsReplicas,
-      ...(isExcused(state, work, memory, clock.now()) && { object: undefined }),
-    }));
+  const adjust = (work: WorkItem): WorkItem => ({
+    ...work,
+    memberOwnsReplicas: isAutoscaled || work.memberOwnsReplicas,
+    ...(isExcused(state, work, memory, clock.now()) && { object: undefined }),
+  });
   const [placement] = scope.placements;
   const policy = source.type === 'jobs.batch' ? undefined : placement?.spec.rollout;
   const allocation = allocationOf(views, source);
   const approved = policy && approvedOf(state, allocation?.spec);
-  const before = describe();
   const recorded = allocation?.spec.failures ?? [];
+  // A dry run halts no rollout. It only keeps up the rejection that has halted one, so that the write is retried.
+  const affectsRollout = (site: string): boolean =>
+    !writer.wasDryRun(site) ||
+    recorded.some(({ name, revision }) => name === site && revision === writer.rejectionIn(site)?.revision);
+  const before = asWorks(state, adjust, affectsRollout);
   const step = approved && rolloutStepOf(before, assignment, { approved, policy, recorded });
   const latest = step?.isApproved ? renderer : approved;
   if (placement) {
@@ -64,15 +67,16 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const wanted = targetsOf(before, assignment, step && { approved: approved!, step });
   const targetOf = (member: Member): CopyTarget => copyTargetOf(state, member, wanted.get(member.name)!, latest);
   const targets = members.filter(({ isActive }) => isActive).map(targetOf);
-  const dryRuns = dryRunsOf(state, targetOf, step?.failures ?? []);
+  const dryRuns = dryRunsOf(state, targetOf);
   const { removed, problems } = removalsOf(state, memory);
   const due = outsideQueues(state, targets);
   problems.push(...due.waiting);
   memory.recheckAfter(await writeCopies(state, [...due.targets, ...dryRuns], removed, client));
-  const after = describe();
+  const after = asWorks(state, adjust);
   // A rejection changes no view, but may halt the rollout.
-  if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
-    memory.recheckAfter(0);
+  const isNews = ({ member, rejection }: WorkItem): boolean =>
+    affectsRollout(member) && rejection !== before.works.get(member)?.rejection;
+  if (after.allWorks.some(isNews)) memory.recheckAfter(0);
   if (source.type.endsWith('.batch')) {
     const result = await reportBatch(after, client, (job) => deferJob(state, job, client, clock.now()));
     return { ...result, problems: [...problems, ...result.problems], recheckMs: memory.recheckMs };
@@ -90,21 +94,13 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
 
 /**
  * The copy of an offline site is not touched: its controller would replace the pods that still run there. A dry run
- * checks the current version, if the site is due for it or has failed with it.
+ * checks the current version at once, whatever the stage, so that no release counts as accepted before that.
  */
-function dryRunsOf(
-  state: CopyState,
-  targetOf: (member: Member) => CopyTarget,
-  failures: readonly RolloutFailure[],
-): CopyTarget[] {
-  const failed = new Set(failures.map(({ name }) => name));
+function dryRunsOf(state: CopyState, targetOf: (member: Member) => CopyTarget): CopyTarget[] {
   const offline = [...state.scope.members.values()].filter(({ isActive }) => !isActive);
-  const dryRuns = offline.flatMap((member) => {
-    const target = targetOf(member);
+  const dryRuns = offline.map((member) => {
     const rendered = renderFor(state.renderer, member);
-    const isDue = target.rendered?.revision === rendered?.revision;
-    if (!isDue && !failed.has(member.name)) return [];
-    return { ...target, rendered, nameInSite: namesInSite(state, member, rendered), isDryRun: true };
+    return { ...targetOf(member), rendered, nameInSite: namesInSite(state, member, rendered), isDryRun: true };
   });
   return state.source.type === 'jobs.batch' ? outsideQueues(state, dryRuns).targets : dryRuns;
 }

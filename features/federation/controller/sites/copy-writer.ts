@@ -24,6 +24,8 @@ import { findCopyError, type NameInSite, podSpecOf, siteCopyOf, updatedCopyOf } 
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 60_000;
 const REJECTIONS = [400, 403, 413, 422];
+/** Begins the inputs of a dry run. */
+const DRY_RUN = 'dry run';
 
 /** What one site should have. */
 export interface CopyTarget {
@@ -59,6 +61,11 @@ export class CopyWriter {
   rejectionIn(site: string): { readonly revision: string; readonly message: string } | undefined {
     const { revision = '', rejection } = this.#attempts.get(site) ?? {};
     return rejection && { revision, message: rejection.message };
+  }
+
+  /** Whether the last attempt for the site was a dry run. */
+  wasDryRun(site: string): boolean {
+    return this.#attempts.get(site)?.inputs.startsWith(DRY_RUN) ?? false;
   }
 
   /** The time until the next rejected write for one of the sites is due again, or Infinity. */
@@ -110,7 +117,7 @@ export class CopyWriter {
     if (!rendered || copy?.isTerminating || (copy?.revision === rendered.revision && isScaled))
       return void this.#attempts.delete(site);
     const { revision } = rendered;
-    const inputs = ['dry run', revision, replicas].join();
+    const inputs = [DRY_RUN, revision, replicas].join();
     const last = this.#attempts.get(site);
     const known = last?.inputs === inputs ? last : undefined;
     if (known && (known.rejection?.retryAtMs ?? Infinity) > this.clock.monotonic()) return undefined;

@@ -68,34 +68,53 @@ test('a dry run that fails at a webhook is reported, and repeated after a delay'
   t.is(writer.rejectionIn('b'), undefined);
 });
 
-test("an offline site's rejection is reported while a deferred hook holds back the version", async (t) => {
+const creationTimestamp = '2026-01-01T00:00:00Z';
+
+/** Reconciles a new workload whose only site is offline, and rejects its copy. */
+async function copyToOfflineSite(workloadType: string, manifest: typeof object, deferred: object[] = []) {
   const clock = new ManualClock();
-  const kind = kindByType(type)!;
-  const creationTimestamp = '2026-01-01T00:00:00Z';
-  const original = { ...object, metadata: { ...object.metadata, creationTimestamp } };
-  const hook = { key: 'shop/migrate--b', object: {}, deferral: { creationTimestamp, isBlocking: true } };
+  const kind = kindByType(workloadType)!;
+  const original = { ...manifest, metadata: { ...manifest.metadata, creationTimestamp } };
   const state = {
-    source: { type, kind, namespace: 'shop', name: 'web', manifest: object, object: original },
+    source: { type: workloadType, kind, namespace: 'shop', name: 'web', manifest, object: original },
     scope: {
       placements: [{ metadata: { name: 'default' }, spec: { sites: {} } }],
       members: new Map([['b', { name: 'b', labels: {}, isActive: false }]]),
     },
-    renderer: new Renderer(kind, { manifest: object, overrides: [] }),
+    renderer: new Renderer(kind, { manifest, overrides: [] }),
     copies: new Map(),
     writer: new CopyWriter(clock),
     pace: new RemovalPace(clock),
-    views: { has: () => false, get: () => undefined, by: () => [], deferredIn: () => [hook] },
+    views: { has: () => false, get: () => undefined, by: () => [], deferredIn: () => deferred },
   } as unknown as CopyState;
   const requests: unknown[] = [];
   const client = {
     async create(created: string, { metadata }: typeof object, options: object) {
-      if (created !== type) return; // The original's ReplicaSet.
+      if (created !== workloadType) return; // The original's ReplicaSet.
       requests.push([metadata.name, options]);
       throw new StatusError(403, 'Forbidden', 'denied');
     },
     replace: async () => {},
   } as unknown as ResourceClient;
   const { problems } = await copyWorkload(state, client, clock);
-  t.deepEqual(requests, [['web--b', { dryRun: true }]]);
-  t.deepEqual(problems[0], { reason: 'ApplyFailed', message: 'rejected by b: denied' });
+  return { requests, problem: problems[0] };
+}
+
+const rejectedDryRun = {
+  requests: [['web--b', { dryRun: true }]],
+  problem: { reason: 'ApplyFailed', message: 'rejected by b: denied' },
+};
+
+test("an offline site's rejection is reported while a deferred hook holds back the version", async (t) => {
+  const hook = { key: 'shop/migrate--b', object: {}, deferral: { creationTimestamp, isBlocking: true } };
+  t.deepEqual(await copyToOfflineSite(type, object, [hook]), rejectedDryRun);
+});
+
+test("an offline site's rejection is reported for a new StatefulSet that deletes its claims", async (t) => {
+  const spec = {
+    ...object.spec,
+    persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' },
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: {} }],
+  };
+  t.deepEqual(await copyToOfflineSite('statefulsets.apps', { ...object, kind: 'StatefulSet', spec }), rejectedDryRun);
 });
