@@ -44,7 +44,8 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const allocation = allocationOf(views, source);
   const approved = policy && approvedOf(state, allocation?.spec);
   const recorded = allocation?.spec.failures ?? [];
-  // A dry run halts no rollout. It only keeps up the rejection that has halted one, so that the write is retried.
+  // A rejected dry run counts only if the site has already halted the rollout with this revision. The real write is then
+  // retried when the site returns.
   const affectsRollout = (site: string): boolean =>
     !writer.wasDryRun(site) ||
     recorded.some(({ name, revision }) => name === site && revision === writer.rejectionIn(site)?.revision);
