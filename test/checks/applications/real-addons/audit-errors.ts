@@ -11,13 +11,22 @@ export interface AuditError {
   readonly isRoutine: boolean;
 }
 
-/** Returns the groups sorted by program. A power failure can cut a line short, so such lines are left out. */
-export async function readAuditErrors(file: string): Promise<AuditError[]> {
+/**
+ * Returns the groups sorted by program. A power failure can cut a line short, so such lines are left out. So are the
+ * failures of `/readyz` before its first success in each boot. `offAtMs` is a time between the two boots.
+ */
+export async function readAuditErrors(file: string, offAtMs: number): Promise<AuditError[]> {
   const groups = new Map<string, AuditError>();
+  const readyBoots = new Set<string>();
   for await (const text of createInterface({ input: createReadStream(file) })) {
-    if (!/"code":[45]/.test(text) || !text.endsWith('}')) continue;
-    const { userAgent = 'unknown', verb, objectRef, requestURI, responseStatus } = JSON.parse(text);
+    if (!/"code":[45]|"\/readyz"/.test(text) || !text.endsWith('}')) continue;
+    const { userAgent = 'unknown', verb, objectRef, requestURI, responseStatus, stageTimestamp } = JSON.parse(text);
     const { code, message: lastMessage = '' } = responseStatus;
+    if (requestURI === '/readyz') {
+      const boot = Date.parse(stageTimestamp) < offAtMs ? 'first' : 'second';
+      if (code === 200) readyBoots.add(boot);
+      if (code === 200 || !readyBoots.has(boot)) continue;
+    }
     const resource = [objectRef?.resource, objectRef?.subresource].filter(Boolean).join('/');
     const line = `${userAgent.split(/[/ ]/)[0]} ${code} ${verb} ${resource || requestURI.split('?')[0]}`;
     const isMissingObject = code === 404 && lastMessage.endsWith(' not found');

@@ -53,7 +53,7 @@ async function forEach(lab: AddonLab, addons: readonly Addon[], title: string, w
   await take(addons.filter(({ runsAlone }) => runsAlone));
 }
 
-async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
+async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[], offAtMs: number): Promise<void> {
   // The scenarios check kubectl's errors themselves.
   // After the power failure, the API returns 503 until a host has reloaded the resource type.
   const recovering = / 503 .*: the store was restarted or restored/;
@@ -61,7 +61,7 @@ async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[]): Promise<
   const ping = / 403 head \/livez\/ping:/;
   const expected = [/^kubectl\b/, recovering, ping, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
   progress.print('Errors in the audit log, by User-Agent:');
-  for (const { line, count, lastMessage, isRoutine } of await readAuditErrors(lab.auditLog)) {
+  for (const { line, count, lastMessage, isRoutine } of await readAuditErrors(lab.auditLog, offAtMs)) {
     const isExpected = isRoutine || expected.some((pattern) => pattern.test(`${line}: ${lastMessage}`));
     const cause = isRoutine ? '' : `: ${lastMessage.replaceAll('\n', ' ').slice(0, 240)}`;
     progress.print(`${String(count).padStart(6)} ${isExpected ? '' : 'UNEXPECTED '}${line}${cause}`);
@@ -74,7 +74,9 @@ async function check(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
   await progress.step('Loading images', () => lab.load(addons.flatMap(({ images }) => images)));
   await forEach(lab, addons, 'installation', (addon) => addon.install(lab));
   await forEach(lab, addons, 'main job', use(1));
-  await progress.step('Cutting the power of the control plane', () => lab.powerCycle(lab.control));
+  let offAtMs = 0;
+  const noteTime = async () => (offAtMs = Date.now());
+  await progress.step('Cutting the power of the control plane', () => lab.powerCycle(lab.control, noteTime));
   await forEach(lab, addons, 'main job after the restart', use(2));
   await forEach(
     lab,
@@ -82,7 +84,7 @@ async function check(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
     'last part',
     (addon) => addon.finish!(lab),
   );
-  await reviewAuditLog(lab, addons);
+  await reviewAuditLog(lab, addons, offAtMs);
   for (const { name } of addons) progress.print(`${name} ${failed.has(name) ? 'failed' : 'passed'} on ${lab.runtime}`);
 }
 
