@@ -34,7 +34,7 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       'A malformed apply, strategic merge patch or Binding, and a create with a `resourceVersion`, get 400 or 422 instead of 500',
     reason: 'The mistake is in the request, and clients retry a 500',
     matches: (one) =>
-      isDecision(one, [500], [400, 422]) &&
+      isDecision(one, [500], one.subject.startsWith('failed to create typed patch object') ? [400, 422] : [400]) &&
       /^(failed to create typed patch object|map: .* does not contain declared merge key|\[?target\.\w+: |resourceVersion should not be set)/.test(
         one.subject,
       ),
