@@ -10,11 +10,11 @@ import { gunzipSync } from 'node:zlib';
 export type StoredObject = Record<string, any>;
 export type Setting = 'embedded' | 'redis';
 /** An archive of files on a lab machine. */
-export type Recording = 'stack' | 'site-node' | 'federation' | 'spares' | 'target';
+export type Recording = 'stack' | 'site-node' | 'federation' | 'spares' | 'target' | 'settings';
 type ListedCluster = 'backup' | 'stack' | 'hub' | 'member' | 'spares' | 'sparse';
 
-/** The commit of release 0.2.0, from which the checks upgrade. */
-export const LAST_RELEASE = '5b83b8b1';
+/** The commit of release 0.3.0, from which the checks upgrade. */
+export const LAST_RELEASE = 'caf57be2';
 
 const folder = fileURLToPath(new URL('../../../../test/released', import.meta.url));
 

@@ -28,7 +28,7 @@ export function replay(recording: Recording, title: string, body: Body): void {
   for (const release of releases.filter((one) => archivesOf(one, recording).every(existsSync)))
     (why ? test.skip : test)(`${release}: ${title}${why ? ` (skipped: ${why})` : ''}`, async (t) => {
       const archives = archivesOf(release, recording);
-      const hasEngine = recording !== 'federation';
+      const hasEngine = recording !== 'federation' && recording !== 'settings';
       const lab = await BareLab.start({ machines: archives.length, hasEngine, onPowerChange: () => {} });
       t.teardown(() => lab.stop());
       await lab.ready();

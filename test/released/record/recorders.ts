@@ -1,4 +1,5 @@
 /** How each file of a release is made. A recorder gets a new machine for each one among its parameters. */
+import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -181,6 +182,28 @@ const federation: Recorder = async (files, machine) => {
   files.writeArchive('federation', machine.lab.fileIn(''), 'var/lib/hub', 'var/lib/member');
 };
 
+/** A single node whose kept flags name files, one of them the key of its Secrets, and a file of `backup save`. */
+const settings: Recorder = async (files, machine) => {
+  const example = (name: string): string => readFileSync(path.join(root, 'deploy', 'examples', name), 'utf8');
+  const encryption = example('encryption.yaml').replaceAll('REPLACE-THIS', randomBytes(32).toString('base64'));
+  mkdirSync(machine.lab.fileIn('var/lib/settings'));
+  writeFileSync(machine.lab.fileIn('var/lib/settings/encryption.yaml'), encryption, { mode: 0o600 });
+  writeFileSync(machine.lab.fileIn('var/lib/settings/audit-policy.yaml'), example('audit-policy.yaml'));
+  const flags = [
+    '--runtime simulated --nodes 2',
+    '--enable-admission-plugins AlwaysPullImages',
+    '--encryption-config /var/lib/settings/encryption.yaml',
+    '--audit-policy /var/lib/settings/audit-policy.yaml',
+  ];
+  const cluster = await machine.up('troupe', flags.join(' '));
+  await cluster.troupe('settings set --log-retention 2d');
+  await cluster.apply(input('secret.yaml'));
+  await cluster.troupe('backup save /var/lib/single-node.backup');
+  await machine.troupe('down --keep-pods --data /var/lib/troupe');
+  const recorded = ['var/lib/troupe', 'var/lib/settings', 'var/lib/single-node.backup'];
+  files.writeArchive('settings', machine.lab.fileIn(''), ...recorded);
+};
+
 /** By the file that each writes last. */
 export const recorders: Readonly<Record<string, Recorder>> = {
   'embedded.tar.gz': embedded,
@@ -192,4 +215,5 @@ export const recorders: Readonly<Record<string, Recorder>> = {
   'federation.tar.gz': federation,
   'spares-m3.tar.gz': spares,
   'target.tar.gz': target,
+  'settings.tar.gz': settings,
 };
