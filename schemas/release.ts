@@ -18,11 +18,11 @@ export interface Release {
   readonly formatOldest: number;
 }
 
-export const release: Release = { version: '0.3.0', format: 4, formatOldest: 1 };
+export const release: Release = { version: '0.4.0', format: 4, formatOldest: 1 };
 
 export const USER_AGENT = `troupe/${release.version}`;
 
-/** Extracts the release from the version that a node or the API reports, such as `v1.37.0+troupe.0.3.0`. */
+/** Extracts the release from the version that a node or the API reports, such as `v1.37.0+troupe.0.4.0`. */
 export const troupeVersionIn = (gitVersion = ''): string | undefined => /\+troupe\.(.+)/.exec(gitVersion)?.[1];
 
 /** The first format with sharded controllers, routed changes and several Redis servers. */
