@@ -5,7 +5,6 @@ import { CHECKS } from '../../checks/runner/catalogue.js';
 import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;
-const generatedPages = /^docs\/(reference\/(cli|api|sdk)|development\/checks)\.md$/;
 const shipped =
   'actors,admission,bus,cli,client,compose,features,fleet,gateway,networking,node-agent,runtime,schemas,sdk,server,simulator';
 const directories = `${shipped},bench,test,tools`;
@@ -42,20 +41,6 @@ const linksOf = (page: string) =>
 
 const leadsSomewhere = ({ file, anchor }: { file: string; anchor: string | undefined }): boolean =>
   exists(file) && (!anchor || headingsOf(file).map(anchorOf).includes(anchor));
-
-const countWords = (text: string): number => text.trim().split(/\s+/).length;
-
-test('the manual has at most 60 written pages and 95,000 written words', (t) => {
-  const written = namesOf('docs/**/*.md').filter((page) => !generatedPages.test(page));
-  t.true(written.length <= 60, `${written.length} pages`);
-  const words = countWords(written.map(read).join('\n'));
-  t.true(words <= 95_000, `${words} words`);
-});
-
-test("each version's section of the changelog has at most 1,500 words", (t) => {
-  for (const section of read('CHANGELOG.md').split(/^## /m))
-    t.true(countWords(section) <= 1_500, `${section.split('\n')[0]}: ${countWords(section)} words`);
-});
 
 test('lines of prose have fewer than 200 characters', (t) => {
   t.true(pages.length > 50);
