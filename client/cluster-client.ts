@@ -1,10 +1,11 @@
 /** The client of commands: it connects with a kubeconfig, and words its errors as kubectl does. */
 import type { IncomingMessage } from 'node:http';
 import { StatusError } from '../schemas/errors.js';
+import { assertSelfContained } from './kubeconfig/assert-self-contained.js';
 import { chooseServer } from './kubeconfig/choose-server.js';
 import { kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
 import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
-import { requireKubeconfigFiles } from './kubeconfig-files.js';
+import { isNamedKubeconfig, requireKubeconfig } from './kubeconfig-files.js';
 import { startCommand } from './start-command.js';
 import { ConnectionError } from './transport/api-connections.js';
 import { ApiRequests, type HttpCall, type RequestSettings } from './transport/api-requests.js';
@@ -54,7 +55,9 @@ export class ClusterClient {
 
   /** Connects to the cluster that `findCluster` finds. */
   static async connect(options: ConnectOptions, settings: ClientSettings = {}): Promise<ClusterClient> {
-    const loaded = loadKubeconfig(requireKubeconfigFiles(options), options.context);
+    const found = requireKubeconfig(options);
+    const loaded = loadKubeconfig(found.kubeconfigs, options.context);
+    if (!isNamedKubeconfig(found, options)) assertSelfContained([loaded.cluster, loaded.user]);
     const environment = settings.isDirect ? {} : process.env;
     const config = settings.keepsServer
       ? loaded

@@ -1,8 +1,9 @@
 /** Finds the cluster on which a command acts. It only reads files, so the cluster may be stopped. */
-import { existsSync, lstatSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { tryReadJson } from '../runtime/process/try-read.js';
 import { FLEET_FILE, type Fleet } from '../schemas/fleet/machines.js';
+import { findDistrust } from './trusted-directory.js';
 
 export interface ClusterFlags {
   readonly kubeconfig?: string | undefined;
@@ -35,7 +36,7 @@ const ORDER: readonly Place[] = ['KUBECONFIG', 'workingDirectory', 'parentDirect
 /**
  * Returns the first of: the cluster that a flag names, that of KUBECONFIG, the nearest `.troupe` upwards, and this
  * machine's fleet. `first` lists the places in which a released version of the command looked. They precede the others,
- * so that the command still finds the same cluster.
+ * so that the command still finds the same cluster. Throws like `requireDefaultDirectory` if it comes to `./.troupe`.
  */
 export function findCluster(flags: ClusterFlags, first: readonly Place[] = []): FoundCluster | undefined {
   const named = findByFlags(flags);
@@ -45,6 +46,30 @@ export function findCluster(flags: ClusterFlags, first: readonly Place[] = []): 
     if (cluster) return { ...cluster, place };
   }
   return undefined;
+}
+
+/**
+ * Returns `DATA_DIRECTORY`, for a command without `--data`. Throws one line if it cannot be trusted. To pass it over
+ * would be wrong too: the user may well mean it, and the command would act on another cluster.
+ */
+export function requireDefaultDirectory(): string {
+  const distrust = findDistrust(DATA_DIRECTORY);
+  if (distrust === undefined) return DATA_DIRECTORY;
+  throw new UntrustedDirectoryError(
+    `${path.resolve(DATA_DIRECTORY)} ${distrust}: if you trust it, name it with --data, or else change to another directory`,
+  );
+}
+
+class UntrustedDirectoryError extends Error {}
+
+/** Like `findCluster` without flags, for a command that only mentions the result. It refuses no directory. */
+export function findUsualCluster(first: readonly Place[] = []): FoundCluster | undefined {
+  try {
+    return findCluster({}, first);
+  } catch (error) {
+    if (error instanceof UntrustedDirectoryError) return undefined;
+    throw error;
+  }
 }
 
 function findByFlags({ kubeconfig, data, fleet = FLEET_FILE }: ClusterFlags): Cluster | undefined {
@@ -60,7 +85,7 @@ function findIn(place: Place): Cluster | undefined {
       return files.length > 0 ? ofKubeconfigs(files, FLEET_FILE) : undefined;
     }
     case 'workingDirectory':
-      return holdsCluster(DATA_DIRECTORY) ? ofData(DATA_DIRECTORY) : undefined;
+      return holdsCluster(DATA_DIRECTORY) ? ofData(requireDefaultDirectory()) : undefined;
     case 'parentDirectory':
       return findAbove();
     case 'controlPlane':
@@ -87,7 +112,7 @@ function ofKubeconfigs(kubeconfigs: readonly string[], fleet: string): Cluster {
 
 function findAbove(): Cluster | undefined {
   const candidates = parentDirectories().map((parent) => path.join(parent, DATA_DIRECTORY));
-  const data = candidates.find((candidate) => holdsCluster(candidate) && isTrusted(candidate));
+  const data = candidates.find((candidate) => holdsCluster(candidate) && findDistrust(candidate) === undefined);
   return data === undefined ? undefined : ofData(data);
 }
 
@@ -110,10 +135,4 @@ function holdsCluster(directory: string): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EACCES';
   }
-}
-
-/** Anyone can create /tmp/.troupe, and a kubeconfig can run programs. */
-function isTrusted(directory: string): boolean {
-  const owners = [0, process.geteuid?.(), Number(process.env['SUDO_UID'])];
-  return [lstatSync(directory), statSync(directory)].every(({ uid }) => owners.includes(uid));
 }

@@ -1,7 +1,7 @@
 /** The kubeconfig of every command that uses the API. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { type ClusterFlags, findCluster } from './find-cluster.js';
+import { type ClusterFlags, type FoundCluster, findCluster } from './find-cluster.js';
 
 let advice = 'use --data DIR or KUBECONFIG to select a cluster';
 
@@ -11,9 +11,13 @@ export function setMissingClusterAdvice(text: string): void {
 }
 
 /** Throws one line if there is no cluster, or none of its kubeconfigs exists. */
-export function requireKubeconfigFiles(flags: ClusterFlags): readonly string[] {
-  const files = findCluster(flags)?.kubeconfigs;
-  if (!files) throw new Error(`no cluster found: ${advice}`);
-  if (files.some((name) => existsSync(name))) return files;
-  throw new Error(`kubeconfig ${files.join(path.delimiter)} not found: ${advice}`);
+export function requireKubeconfig(flags: ClusterFlags): FoundCluster {
+  const found = findCluster(flags);
+  if (!found) throw new Error(`no cluster found: ${advice}`);
+  if (found.kubeconfigs.some((name) => existsSync(name))) return found;
+  throw new Error(`kubeconfig ${found.kubeconfigs.join(path.delimiter)} not found: ${advice}`);
 }
+
+/** Whether the user has named the files themselves, and not just a directory in which they are. */
+export const isNamedKubeconfig = ({ place }: FoundCluster, flags: ClusterFlags): boolean =>
+  place === 'KUBECONFIG' || flags.kubeconfig !== undefined;

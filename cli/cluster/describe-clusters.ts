@@ -2,10 +2,12 @@
 import { accessSync, constants } from 'node:fs';
 import path from 'node:path';
 import { DATA_DIRECTORY, type FoundCluster } from '../../client/find-cluster.js';
+import { findDistrust } from '../../client/trusted-directory.js';
 import { runningFleets } from '../../fleet/state/running-fleets.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { runningClusters } from '../../server/lifecycle/running-clusters.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
+import { visibleCluster } from '../../server/process/run-file.js';
 
 /** More would not fit in a line that anyone reads. */
 const LISTED_MAX = 8;
@@ -26,6 +28,10 @@ export function describeRunningClusters(): string | undefined {
   const rest = names.length - LISTED_MAX;
   return `Running on this machine: ${names.slice(0, LISTED_MAX).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
 }
+
+/** For a command that prefers a running cluster in `./.troupe` to this machine's fleet. */
+export const isDefaultClusterRunning = (): boolean =>
+  findDistrust(DATA_DIRECTORY) === undefined && visibleCluster(DATA_DIRECTORY) !== undefined;
 
 export function withRunningClusters(message: string): string {
   const running = describeRunningClusters();

@@ -1,6 +1,12 @@
 /** Refuses a cluster on which a command cannot or must not act. Each function throws one line that names it. */
 import { existsSync } from 'node:fs';
-import { type ClusterFlags, type FoundCluster, findCluster, type Place } from '../../client/find-cluster.js';
+import {
+  type ClusterFlags,
+  type FoundCluster,
+  findCluster,
+  findUsualCluster,
+  type Place,
+} from '../../client/find-cluster.js';
 import { shellWord } from '../../schemas/text/shell-word.js';
 import { readLayout } from '../../server/distributed/layout.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
@@ -28,7 +34,7 @@ export function requireLocal(found: FoundCluster | undefined): FoundCluster {
 
 /** Some commands look in other places first, as their released versions did, and then disagree with the rest. */
 export function warnOfOtherCluster(found: FoundCluster): void {
-  const usual = findCluster({});
+  const usual = findUsualCluster();
   if (found.place === 'flag' || !usual || !isLocal(usual)) return;
   if (usual.data === found.data && usual.fleet === found.fleet) return;
   const selector = usual.place === 'KUBECONFIG' ? 'KUBECONFIG' : 'this directory';

@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { NodeOptions } from '../../server/cluster/node.js';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
+import { guardDefaultDirectory } from '../cluster/guard-default-directory.js';
 
 export function addUp(program: Command): void {
-  defineUp(program)
+  guardDefaultDirectory(defineUp(program))
     .hook('preAction', warnOfSecondCluster)
     .action(async (options) =>
       (await import('./up/up.js')).up({ ...options, args: program.args, typedArgs: process.argv.slice(2) }),
@@ -19,11 +20,13 @@ async function warnOfSecondCluster(up: Command): Promise<void> {
 }
 
 export function addRoles(program: Command): void {
-  defineHost(program).action(async (options) => (await import('../../server/cluster/host.js')).runHost(options));
-  defineGateway(program).action(async (options) =>
+  guardDefaultDirectory(defineHost(program)).action(async (options) =>
+    (await import('../../server/cluster/host.js')).runHost(options),
+  );
+  guardDefaultDirectory(defineGateway(program)).action(async (options) =>
     (await import('../../server/cluster/gateway.js')).runGateway(options),
   );
-  defineNode(program).action(runAgent);
+  guardDefaultDirectory(defineNode(program)).action(runAgent);
 }
 
 async function runAgent(options: NodeOptions): Promise<void> {

@@ -33,6 +33,13 @@ export function loadKubeconfig(files: readonly string[], contextName?: string): 
 export const reloadUser = ({ file, name }: KubeconfigEntry): KubeconfigEntry | undefined =>
   findEntry(loadFile(file), 'user', name);
 
+/** The clusters and users of all contexts. Skips missing files. Throws a one-line Error. */
+export function loadClustersAndUsers(files: readonly string[]): KubeconfigEntry[] {
+  const entriesOf = (part: KubeconfigEntry, type: string): KubeconfigEntry[] =>
+    part.entries(`${type}s`).map((entry) => entry.child(type, entry.text('name')));
+  return files.flatMap(loadFile).flatMap((part) => [...entriesOf(part, 'cluster'), ...entriesOf(part, 'user')]);
+}
+
 function findEntry(parts: readonly KubeconfigEntry[], type: string, name: string): KubeconfigEntry | undefined {
   return parts
     .flatMap((part) => part.entries(`${type}s`))

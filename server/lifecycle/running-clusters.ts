@@ -1,16 +1,26 @@
 /**
  * Finds the clusters running on this machine by scanning processes, so that no registry has to be maintained. Only
- * clusters whose data directory the user can read are found.
+ * clusters whose data directory the user can read are found. Those of other users are among them, so their files are
+ * read as untrusted input.
  */
-import { openSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { openSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
-import { type RunFile, visibleCluster } from '../process/run-file.js';
+import { findDistrust, isTrustedUser } from '../../client/trusted-directory.js';
 import { tryReadDirectory } from '../../runtime/process/try-read.js';
+import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
+import { isJsonObject } from '../../schemas/patch/json-value.js';
+import { isOtherDirectory } from '../process/other-directory.js';
+import { isRunning, type RunFile, runFileIn } from '../process/run-file.js';
+import { readSmallFile, type SmallFile } from '../process/small-file.js';
+import { type TroupeProcess, troupeProcesses } from './troupe-processes.js';
 
 export interface RunningCluster {
   readonly directory: string;
   readonly run: RunFile;
   readonly since: Date;
+  readonly clusterId: string | undefined;
+  /** If set, a command must not use the directory unless a flag names it. The text ends a sentence about it. */
+  readonly distrust: string | undefined;
 }
 
 const defaultDataDirectory = './.troupe';
@@ -18,53 +28,45 @@ const dataFlags = ['--data', '--data-dir'];
 
 /** Sorted by data directory. On systems without /proc, such as macOS, only the `likely` directories are examined. */
 export function runningClusters(processes = '/proc', likely: readonly string[] = []): RunningCluster[] {
-  const pids = pidsIn(processes);
-  const directories = new Set(
-    pids.length === 0 ? likely : pids.flatMap((pid) => dataDirectoriesOf(path.join(processes, pid))),
-  );
-  return [...directories].toSorted().flatMap((directory) => {
-    const run = visibleCluster(directory);
-    return run ? [{ directory, run, since: statSync(path.join(directory, 'run.json')).mtime }] : [];
+  const clusters = troupeProcesses(processes)?.flatMap(clustersOf) ?? likely.flatMap((one) => clusterIn(one) ?? []);
+  const byDirectory = new Map(clusters.map((cluster) => [cluster.directory, cluster]));
+  return [...byDirectory.keys()].toSorted().map((directory) => byDirectory.get(directory)!);
+}
+
+/** The cluster that this very process runs. A process that only follows a cluster's log has none. */
+function clustersOf(scanned: TroupeProcess): RunningCluster[] {
+  return dataDirectoriesOf(scanned).flatMap((directory) => {
+    const seesOtherFiles = isOtherDirectory(directory, path.join(scanned.entry, 'root', directory));
+    return seesOtherFiles ? [] : (clusterIn(directory, scanned) ?? []);
   });
 }
 
-/** Lists Troupe's processes: the /proc entry of each, and its arguments after the script name. */
-export function troupeProcesses(processes: string): { entry: string; words: readonly string[] }[] {
-  return pidsIn(processes).flatMap((pid) => {
-    const entry = path.join(processes, pid);
-    try {
-      const words = argumentsOf(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
-      return words ? [{ entry, words }] : [];
-    } catch {
-      return []; // It has just exited.
-    }
-  });
+function clusterIn(directory: string, scanned?: TroupeProcess): RunningCluster | undefined {
+  const file = readSmallFile(runFileIn(directory));
+  const run = file && parseRunFile(file);
+  if (!file || !run || !isRunning(run)) return undefined;
+  if (scanned && scanned.pid !== run.pid) return undefined;
+  // Another user's process must not pass off files of its choice as its own. Root's may be on a share that squashes root.
+  if (scanned && scanned.uid !== 0 && scanned.uid !== file.uid) return undefined;
+  const clusterId = readSmallFile(path.join(directory, 'cluster-id'))?.text.trim() || undefined;
+  const distrust = isTrustedUser(file.uid) ? findDistrust(directory) : `belongs to user ${file.uid}`;
+  return { directory, run, since: file.modified, clusterId, distrust };
 }
 
-function argumentsOf(line: readonly string[]): readonly string[] | undefined {
-  const entryIndex = line.findIndex((word) => /(^|\/)(bundle|cli)\/main\.js$/.test(word));
-  return entryIndex === -1 ? undefined : line.slice(entryIndex + 1);
+function parseRunFile({ text }: SmallFile): RunFile | undefined {
+  const run = tryParseJson(text);
+  if (!isJsonObject(run) || !Number.isInteger(run['pid'])) return undefined;
+  const hasTexts = ['startTicks', 'url', 'runtime'].every((field) => typeof run[field] === 'string');
+  return hasTexts ? (run as unknown as RunFile) : undefined;
 }
 
-function pidsIn(processes: string): string[] {
-  return tryReadDirectory(processes).filter((name) => /^\d+$/.test(name));
-}
-
-/**
- * Returns the data directory of a `troupe up` process, or nothing if the process is something else, has exited or
- * belongs to another user.
- */
-function dataDirectoriesOf(entry: string): string[] {
-  try {
-    const line = readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1);
-    const data = parseDataFlag(line);
-    if (data === undefined) return [];
-    const has = (flag: string) => line.some((word) => word.split('=')[0] === flag);
-    if (has('--config') && !dataFlags.some(has)) return openDataDirectories(entry);
-    return [path.resolve(readlinkSync(path.join(entry, 'cwd')), data)];
-  } catch {
-    return [];
-  }
+/** Returns the directories that may be that of a `troupe up` process. Other commands have none. */
+function dataDirectoriesOf({ entry, words }: TroupeProcess): string[] {
+  const data = parseDataFlag(words);
+  if (data === undefined) return [];
+  const has = (flag: string): boolean => words.some((word) => word.split('=')[0] === flag);
+  if (has('--config') && !dataFlags.some(has)) return openFilesOf(entry);
+  return targetOf(path.join(entry, 'cwd')).map((cwd) => path.resolve(cwd, data));
 }
 
 /**
@@ -75,26 +77,26 @@ export function holdDataDirectoryOpen(directory: string): void {
   openSync(directory, 'r');
 }
 
-function openDataDirectories(entry: string): string[] {
-  const files = readdirSync(path.join(entry, 'fd')).flatMap((descriptor) => {
-    try {
-      const file = readlinkSync(path.join(entry, 'fd', descriptor));
-      return path.isAbsolute(file) ? [file] : [];
-    } catch {
-      return []; // It has just been closed.
-    }
-  });
-  const pid = Number(path.basename(entry));
-  return files.filter((file) => visibleCluster(file)?.pid === pid);
+function openFilesOf(entry: string): string[] {
+  const descriptors = path.join(entry, 'fd');
+  const targets = tryReadDirectory(descriptors).flatMap((name) => targetOf(path.join(descriptors, name)));
+  return targets.filter((target) => path.isAbsolute(target));
 }
 
-/** Returns the data directory of a `troupe up` command line, or undefined for any other command. */
-export function parseDataFlag(line: readonly string[]): string | undefined {
-  const words = argumentsOf(line);
-  const [command = 'up', ...rest] = words ?? [];
-  if (!words || (command !== 'up' && !command.startsWith('-'))) return undefined;
-  const args = [command, ...rest];
-  const at = args.findLastIndex((word) => dataFlags.includes(word.split('=')[0]!));
+/** Empty if the link is gone, or belongs to a process that this user may not inspect. */
+function targetOf(link: string): string[] {
+  try {
+    return [readlinkSync(link)];
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the data directory in the arguments of `troupe up`, or undefined for any other command. */
+export function parseDataFlag(words: readonly string[]): string | undefined {
+  const [command = 'up'] = words;
+  if (command !== 'up' && !command.startsWith('-')) return undefined;
+  const at = words.findLastIndex((word) => dataFlags.includes(word.split('=')[0]!));
   if (at === -1) return defaultDataDirectory;
-  return args[at]!.split(/=(.*)/s)[1] ?? args[at + 1];
+  return words[at]!.split(/=(.*)/s)[1] ?? words[at + 1];
 }

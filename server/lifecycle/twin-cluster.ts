@@ -13,8 +13,8 @@ export function findRunningOriginal(dataDirectory: string): string | undefined {
   if (clusterId === undefined) return undefined;
   const own = realpathSync(dataDirectory);
   const twin = runningClusters().find(
-    ({ directory, run }) =>
-      runsContainers(run.runtime) && knownClusterId(directory) === clusterId && realpathSync(directory) !== own,
+    (other) =>
+      runsContainers(other.run.runtime) && other.clusterId === clusterId && realpathSync(other.directory) !== own,
   );
   return twin?.directory;
 }

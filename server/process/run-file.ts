@@ -60,11 +60,15 @@ export function runningCluster(dataDirectory: string): RunFile | undefined {
 /** Like `runningCluster`, but never throws. Undefined therefore does not mean that the cluster is stopped. */
 export function visibleCluster(dataDirectory: string): RunFile | undefined {
   const run = tryReadJson<RunFile>(runFileIn(dataDirectory));
-  if (run === undefined || isCopied(run, dataDirectory)) return undefined;
+  return run !== undefined && !isCopied(run, dataDirectory) && isRunning(run) ? run : undefined;
+}
+
+/** False if the process has exited, even if another one has its PID now. */
+export function isRunning(run: RunFile): boolean {
   const started = startTicksOf(run.pid);
   // Older versions recorded no start time on macOS.
   const isSame = started === run.startTicks || (run.startTicks === '' && process.platform !== 'linux');
-  return started !== undefined && isSame ? run : undefined;
+  return started !== undefined && isSame;
 }
 
 /** The process of a copied file runs the original directory. */

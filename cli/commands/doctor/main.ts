@@ -1,13 +1,13 @@
 /** `troupe doctor`: tests the data path, checks the security settings, and suggests a fix for each problem. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { type FoundCluster, findCluster, DATA_DIRECTORY, type Place } from '../../../client/find-cluster.js';
+import { type FoundCluster, findCluster, type Place } from '../../../client/find-cluster.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { hasOwnStore } from '../../../server/node/data-directory.js';
-import { runningCluster, visibleCluster } from '../../../server/process/run-file.js';
-import { describeRunningClusters } from '../../cluster/describe-clusters.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { describeRunningClusters, isDefaultClusterRunning } from '../../cluster/describe-clusters.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { dependencyFindings, runtimeProgramsOf } from './dependencies.js';
@@ -80,7 +80,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
 /** Undefined if a flag names the fleet file, or asks for the checks that need only the API. */
 function findDoctorsCluster(options: DoctorOptions, isDataPathOnly: boolean): FoundCluster | undefined {
   if ((options.kubeconfig ?? options.context ?? options.fleet) !== undefined) return undefined;
-  const skipsFleet = (options.bus ?? options.store ?? visibleCluster(DATA_DIRECTORY)) !== undefined;
+  const skipsFleet = (options.bus ?? options.store) !== undefined || isDefaultClusterRunning();
   const first: Place[] = skipsFleet ? [] : ['fleet'];
   return findCluster(options, isDataPathOnly ? first : [...first, 'workingDirectory']);
 }

@@ -1,6 +1,6 @@
 /** `troupe down`. Without a cluster it succeeds, so that scripts can repeat it, unless another one runs. */
 import { existsSync } from 'node:fs';
-import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
+import { findCluster, requireDefaultDirectory } from '../../../client/find-cluster.js';
 import { hasSystemd } from '../../../fleet/install/machine-plan.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { runningFleets } from '../../../fleet/state/running-fleets.js';
@@ -15,7 +15,7 @@ export async function runDown(data: string | undefined, options: DownOptions): P
   const candidate = findCluster({ data }, ['workingDirectory']);
   // A failed start may have left files in the default directory.
   if (!(candidate && isLocal(candidate)) && describeRunningClusters() === undefined)
-    return down({ ...options, data: DATA_DIRECTORY });
+    return down({ ...options, data: requireDefaultDirectory() });
   const found = requireLocal(candidate);
   if (found.fleet !== undefined) return refuseFleet(found.fleet, options.purge);
   if (options.purge) refuseElsewhere({ data }, ['workingDirectory']);

@@ -3,10 +3,10 @@ import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
+import { guardDefaultDirectory } from '../../cluster/guard-default-directory.js';
 
 export function addFailoverManager(program: Command): void {
-  program
-    .command('keeper')
+  guardDefaultDirectory(program.command('keeper'))
     .alias('failover-manager')
     .description('Run automatic Redis failover on three control-plane nodes')
     .option('--fleet <file>', "Path to this machine's fleet file, which describes its cluster", FLEET_FILE)

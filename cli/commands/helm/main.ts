@@ -1,8 +1,10 @@
 /** `troupe helm`: replaces this process with Helm, which so gets the terminal, the signals and the exit code. */
 import path from 'node:path';
 import { Command } from 'commander';
-import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
-import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { type FoundCluster, findCluster, requireDefaultDirectory } from '../../../client/find-cluster.js';
+import { assertSelfContained } from '../../../client/kubeconfig/assert-self-contained.js';
+import { loadClustersAndUsers } from '../../../client/kubeconfig/load-kubeconfig.js';
+import { isNamedKubeconfig, requireKubeconfig } from '../../../client/kubeconfig-files.js';
 import { findHelm, HELM } from '../../../features/helm/runner/find-helm.js';
 import { fetchedDirectory, type FoundProgram } from '../../../server/dependencies/find-program.js';
 import { commandStart } from '../../../server/process/command-line.js';
@@ -32,11 +34,18 @@ export async function runHelm(words: readonly string[]): Promise<void> {
   process.execve!(found.path, [found.path, ...args], { ...process.env, KUBECONFIG });
 }
 
+/** Helm runs a kubeconfig's plugins itself, and its flags may select any context. */
+async function chooseKubeconfigs(invocation: HelmInvocation): Promise<readonly string[]> {
+  const found = await chooseCluster(invocation);
+  if (!isNamedKubeconfig(found, {})) assertSelfContained(loadClustersAndUsers(found.kubeconfigs));
+  return found.kubeconfigs;
+}
+
 /** Names a file even if there is no cluster, so that Helm never falls back to the one in ~/.kube/config. */
-async function chooseKubeconfigs({ data, args }: HelmInvocation): Promise<readonly string[]> {
-  if (!needsKubeconfig(args)) return (findCluster({ data }) ?? findCluster({ data: DATA_DIRECTORY })!).kubeconfigs;
+async function chooseCluster({ data, args }: HelmInvocation): Promise<FoundCluster> {
+  if (!needsKubeconfig(args)) return findCluster({ data }) ?? findCluster({ data: requireDefaultDirectory() })!;
   await prepareConnectionErrors({ data });
-  return requireKubeconfigFiles({ data });
+  return requireKubeconfig({ data });
 }
 
 async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundProgram> {

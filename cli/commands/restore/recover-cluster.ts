@@ -2,7 +2,7 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { DATA_DIRECTORY } from '../../../client/find-cluster.js';
+import { requireDefaultDirectory } from '../../../client/find-cluster.js';
 import {
   ensureInstallation,
   hasEmbeddedStore,
@@ -129,7 +129,7 @@ async function restoreObjects(
     const cluster: LocalCluster =
       'fleet' in metadata
         ? { data: options.data, fleet: options.fleet }
-        : { data: path.resolve(options.given.data ?? DATA_DIRECTORY) };
+        : { data: path.resolve(options.given.data ?? requireDefaultDirectory()) };
     if (hasEmbeddedStore(cluster.data))
       throw new Error(
         `${displayPath(cluster.data)} has a cluster already: choose another directory with --data, or restore a part of it with --namespace or \`troupe volume restore\``,

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, realpathSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
+import { DATA_DIRECTORY, findCluster, requireDefaultDirectory } from '../../../client/find-cluster.js';
 import { renewInstallation, statePath } from '../../../features/backups/cluster/local-cluster.js';
 import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
@@ -85,7 +85,7 @@ export async function restoreSingleNode(
 /** Throws if other commands would act on another cluster of this machine, which the user may mean. */
 function defaultDirectory(): string {
   const found = findCluster({}, ['workingDirectory']);
-  if (!found || found.place === 'workingDirectory' || !isLocal(found)) return DATA_DIRECTORY;
+  if (!found || found.place === 'workingDirectory' || !isLocal(found)) return requireDefaultDirectory();
   const replace =
     found.data === undefined ? '' : `--data ${shellWord(displayPath(found.data))} to replace its objects, or `;
   throw new Error(
@@ -102,7 +102,7 @@ function checkDirectory(data: string, { clusterId }: SingleNodeMetadata, { runti
     throw new Error(`the store in ${displayPath(data)} belongs to user ${owner}: run the restore as that user`);
   const own = existsSync(data) ? realpathSync(data) : data;
   const twins = runningClusters().filter(
-    ({ directory }) => knownClusterId(directory) === clusterId && realpathSync(directory) !== own,
+    (other) => other.clusterId === clusterId && realpathSync(other.directory) !== own,
   );
   const real = twins.find(({ run }) => runsContainers(run.runtime));
   if (real && runtime !== 'simulated')

@@ -19,7 +19,7 @@ import { columnsOf } from '../../output/table.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { keepDataOutOfBuilds } from './data-out-of-builds.js';
 import { withLock } from './locked-session.js';
-import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { requireKubeconfig } from '../../../client/kubeconfig-files.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { prepareVolumes } from '../../../compose/operate/import-volumes.js';
 import type { LoadedProject } from '../../../compose/project.js';
@@ -101,7 +101,7 @@ export async function deployProject(
   if (build && !flags.dryRun)
     await keepDataOutOfBuilds(
       loaded.project,
-      requireKubeconfigFiles(flags).map((file) => path.dirname(file)),
+      requireKubeconfig(flags).kubeconfigs.map((file) => path.dirname(file)),
       reporter,
     );
   const rollbackLine = (services: readonly string[]) =>

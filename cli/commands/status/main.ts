@@ -9,7 +9,7 @@ import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fl
 import { findStoreWait } from '../../../fleet/recovery/store-wait.js';
 import { describeStopped, findMachineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
-import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
+import { DATA_DIRECTORY, findUsualCluster } from '../../../client/find-cluster.js';
 import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
 import { hostIn } from '../../../fleet/state/url-host.js';
@@ -35,6 +35,8 @@ interface ClusterStatus {
   readonly runtime: string;
   readonly since: string;
   readonly process: number;
+  /** Set if the cluster was not contacted, because it may be another user's. It ends a sentence about the directory. */
+  readonly untrusted?: string;
   /** On this machine's node. Absent if there is none. */
   readonly pausedPods?: readonly PausedPod[] | undefined;
   /** Set if the cluster was created with `--hosts`. */
@@ -65,7 +67,11 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
     ({ directory }) => wanted === undefined || directory === wanted,
   );
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
-  const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
+  const isNamed = wanted !== undefined;
+  const clusters = await Promise.all([
+    ...running.map((cluster) => statusOf(cluster, isNamed)),
+    ...fleets.map(fleetStatusOf),
+  ]);
   // Another user's cluster is not in the list, so an empty list must not pass for a stopped cluster.
   const runFile = runFileIn(wanted ?? likelyDirectory());
   if (clusters.length === 0) assertReadable(runFile);
@@ -74,18 +80,18 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
   assertReadable(runFile);
 }
 
-const likelyDirectory = (): string => findCluster({}, ['workingDirectory'])?.data ?? path.resolve(DATA_DIRECTORY);
+const likelyDirectory = (): string => findUsualCluster(['workingDirectory'])?.data ?? path.resolve(DATA_DIRECTORY);
 
 function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {
   const stopped = clusters.some(({ fleet }) => fleet) ? [] : stoppedFleet(wanted);
   if (clusters.length === 0) return [describeNoCluster(wanted), ...stopped];
-  const rows = clusters.map(({ folder, api, nodes, runtime, since, process: pid, fleet }) => [
-    displayPath(folder),
-    api,
-    nodes?.toString() ?? (fleet && (fleet.role === 'pods' || !isRoot()) ? '-' : 'unreachable'),
-    runtime || '-',
-    localMinute(new Date(since)),
-    String(pid),
+  const rows = clusters.map((cluster) => [
+    displayPath(cluster.folder),
+    cluster.api,
+    describeNodes(cluster),
+    cluster.runtime || '-',
+    localMinute(new Date(cluster.since)),
+    String(cluster.process),
   ]);
   const notes = clusters.flatMap(({ fleet }) => {
     if (!fleet) return [];
@@ -107,7 +113,19 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
         ...describeParts(distributed, Date.now()),
       );
   notes.push(...clusters.flatMap(({ pausedPods }) => describePausedPods(pausedPods)));
+  notes.push(...clusters.flatMap(describeUntrusted));
   return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
+}
+
+function describeNodes({ nodes, fleet, untrusted }: ClusterStatus): string {
+  if (nodes !== undefined) return String(nodes);
+  const lacksKubeconfig = fleet !== undefined && (fleet.role === 'pods' || !isRoot());
+  return lacksKubeconfig || untrusted !== undefined ? '-' : 'unreachable';
+}
+
+function describeUntrusted({ folder, untrusted }: ClusterStatus): string[] {
+  if (untrusted === undefined) return [];
+  return ['', `${displayPath(folder)} ${untrusted}, so it was not contacted. If you trust it, name it with --data.`];
 }
 
 const isRoot = (): boolean => process.getuid?.() === 0;
@@ -126,7 +144,7 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
   const isExcluded = isRoot() && readExclusion(fleet) !== undefined;
   const [nodes, health, ofNonVoting] = await Promise.all([
-    own && countNodes({ kubeconfig: directory.kubeconfig }),
+    own && countNodes({ data: path.dirname(directory.kubeconfig) }),
     isExcluded ? undefined : measureFleet(directory),
     isRoot() ? measureNonVoting(directory) : [],
   ]);
@@ -168,17 +186,20 @@ function describeNoCluster(wanted: string | undefined): string {
   return `No cluster is running ${where}.${isStopped ? ` The cluster in ${displayPath(directory)} is stopped; start it with: ${start}` : ''}`;
 }
 
-async function statusOf({ directory, run, since }: RunningCluster): Promise<ClusterStatus> {
-  const { url, runtime, pid } = run;
+async function statusOf({ directory, run, since, distrust }: RunningCluster, isNamed: boolean): Promise<ClusterStatus> {
+  const listed = {
+    folder: directory,
+    api: run.url,
+    runtime: run.runtime,
+    since: since.toISOString(),
+    process: run.pid,
+  };
+  if (distrust !== undefined && !isNamed) return { ...listed, untrusted: distrust };
   const nodes = await countNodes({ data: directory });
   const status = readStatus(directory);
   return {
-    folder: directory,
-    api: url,
+    ...listed,
     ...(nodes !== undefined && { nodes }),
-    runtime,
-    since: since.toISOString(),
-    process: pid,
     pausedPods: await pausedPodsIn(directory),
     distributed: status && { parts: status.parts, faults: status.faults, unavailablePorts: status.unavailablePorts },
   };

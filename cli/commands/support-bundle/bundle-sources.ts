@@ -2,13 +2,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import { DATA_DIRECTORY, type FoundCluster, findCluster } from '../../../client/find-cluster.js';
+import { type FoundCluster, findCluster, requireDefaultDirectory } from '../../../client/find-cluster.js';
 import { dockerHostOf } from '../../../node-agent/containers/docker-address.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { nodeContainerName, readContainerRecord } from '../../../server/node/container/container-record.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
-import { visibleCluster } from '../../../server/process/run-file.js';
-import { describeRunningClusters } from '../../cluster/describe-clusters.js';
+import { describeRunningClusters, isDefaultClusterRunning } from '../../cluster/describe-clusters.js';
 import { isLocal, requireLocal } from '../../cluster/require-cluster.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';
 import { clusterSource } from './cluster-sources.js';
@@ -44,7 +43,7 @@ function dataOf(fleet: FleetDirectory): string {
  */
 function findSubject({ data, fleet, kubeconfig, context }: BundleTarget): FoundCluster | undefined {
   if (fleet !== undefined && !existsSync(fleet)) throw new Error(`--fleet: ${fleet} does not exist`);
-  const prefersFleet = fleet !== undefined || !visibleCluster(DATA_DIRECTORY);
+  const prefersFleet = fleet !== undefined || !isDefaultClusterRunning();
   const found = findCluster({ data, fleet }, prefersFleet ? ['fleet', 'workingDirectory'] : ['workingDirectory']);
   // The flags may select another cluster than the search.
   if ((kubeconfig ?? context) !== undefined) return found && OWN_PLACES.includes(found.place) ? found : undefined;
@@ -73,7 +72,7 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
   const { kubeconfig, context } = target;
   const found = findSubject(target);
   const fleet = found?.fleet === undefined ? undefined : new FleetDirectory(found.fleet);
-  const data = fleet ? dataOf(fleet) : (found?.data ?? path.resolve(DATA_DIRECTORY));
+  const data = fleet ? dataOf(fleet) : (found?.data ?? path.resolve(requireDefaultDirectory()));
   const machine = readPersistedMachine(fleet ? path.join(data, 'node') : data);
   const local = fleet ? ['--fleet', fleet.file] : ['--data', data];
   const isNamed = (kubeconfig ?? context) !== undefined && !fleet && target.data === undefined;
@@ -86,11 +85,6 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
     directorySource(data),
     nodeContainerSource(data),
     doctorSource(isRemote ? clusterArguments(target) : local),
-    clusterSource(
-      isRemote
-        ? target
-        : { kubeconfig: kubeconfig ?? fleet?.kubeconfig ?? path.join(data, 'admin.kubeconfig'), context },
-      known,
-    ),
+    clusterSource(isRemote ? target : { kubeconfig: kubeconfig ?? fleet?.kubeconfig, data, context }, known),
   ];
 }

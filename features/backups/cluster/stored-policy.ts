@@ -21,8 +21,7 @@ export async function withOwnClient<T>(
   { data, fleet }: LocalCluster,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  const kubeconfig = path.join(fleet ? path.dirname(fleet) : data, 'admin.kubeconfig');
-  const client = await ClusterClient.connect({ kubeconfig }, MACHINE_CLIENT);
+  const client = await ClusterClient.connect({ data: fleet ? path.dirname(fleet) : data }, MACHINE_CLIENT);
   try {
     return await work(client);
   } finally {

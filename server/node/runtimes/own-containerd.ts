@@ -13,6 +13,7 @@ import { type Child, startProgram } from '../../../runtime/programs/start-progra
 import { textOf } from '../../../node-agent/cgroups/cgroup-tree.js';
 import { unmountBelow } from '../../../node-agent/volumes/mounts.js';
 import { inspectDependency } from '../../dependencies/inspect-dependency.js';
+import { ownerOfLocalProcess } from '../../process/process-owner.js';
 import { containerdConfig } from './containerd-config.js';
 import { findHandlers } from './containerd-handlers.js';
 import { findCriProblem } from './cri-problem.js';
@@ -169,4 +170,5 @@ async function terminate(pid: number): Promise<void> {
   }
 }
 
-const isRoot = (pid: string): boolean => /^Uid:\s+0\s/m.test(textOf(`/proc/${pid}/status`) ?? '');
+/** A pod's root can give a process the same arguments. */
+const isRoot = (pid: string): boolean => ownerOfLocalProcess(`/proc/${pid}`) === 0;

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { findCluster } from '../../../client/find-cluster.js';
+import { unclaimedVolumes } from '../../../node-agent/volumes/unclaimed-names.js';
+import { claimedVolumes, imageVolumes } from '../../../node-agent/volumes/volume-directories.js';
 
 const asRoot = process.getuid?.() === 0 ? test.serial : test.serial.skip;
 
@@ -34,6 +36,23 @@ asRoot("another user's directory is passed over, unless that user ran sudo (need
   t.is(findCluster({})?.data, `${root}/.troupe`);
   process.env['SUDO_UID'] = '65534';
   t.is(findCluster({})?.data, `${root}/a/.troupe`);
+});
+
+asRoot("the working directory's cluster is refused if another user has a file in it (needs root)", (t) => {
+  const root = enterTree(t, ['.troupe/cluster-id', 'a/b/.troupe/cluster-id', 'a/b/.troupe/last-start.json']);
+  chownSync(`${root}/a/b/.troupe/last-start.json`, 65_533, 65_533);
+  t.throws(() => findCluster({}), { message: /a\/b\/\.troupe belongs to user 65533: .* --data/ });
+  t.is(findCluster({ data: '.troupe' })?.data, `${root}/a/b/.troupe`);
+});
+
+test.serial("a directory in any kind of a pod's volume is passed over, whoever owns it", (t) => {
+  const volumes = ['pods', claimedVolumes, unclaimedVolumes, imageVolumes].map((kind) => `.troupe/${kind}/data`);
+  const planted = volumes.flatMap((volume) => [`${volume}/.troupe/cluster-id`, `${volume}/src/file`]);
+  const root = enterTree(t, ['.troupe/cluster-id', ...planted]);
+  for (const volume of volumes) {
+    process.chdir(path.join(root, volume, 'src'));
+    t.is(findCluster({})?.data, `${root}/.troupe`, volume);
+  }
 });
 
 test.serial("KUBECONFIG leads to a data directory only if its first file is the cluster's own", (t) => {

@@ -44,23 +44,32 @@ test('every command has a decision about the cluster that it finds', async (t) =
   t.deepEqual([...new Set([...lines.map(commandOf), ...notRun])].sort(), commands.sort());
 });
 
+async function runIsolated(script: string): Promise<Report> {
+  const command = [process.execPath, path.join(import.meta.dirname, script)];
+  const options = {
+    env: { PATH: process.env['PATH'] },
+    timeout: deadlineFor(900_000),
+    killSignal: 'SIGKILL' as const,
+    maxBuffer: 2 ** 26,
+  };
+  const args = [...NAMESPACES, 'sh', '-ec', ISOLATION, 'sh', ...command];
+  return JSON.parse((await promisify(execFile)('unshare', args, options)).stdout) as Report;
+}
+
 asRoot(
   `in every situation, each command acts on the cluster that it must find, or fails and says why${skipped}`,
   async (t) => {
-    const script = [process.execPath, path.join(import.meta.dirname, 'run-everywhere.js')];
-    const options = {
-      env: { PATH: process.env['PATH'] },
-      timeout: deadlineFor(900_000),
-      killSignal: 'SIGKILL' as const,
-      maxBuffer: 2 ** 26,
-    };
-    const { stdout } = await promisify(execFile)(
-      'unshare',
-      [...NAMESPACES, 'sh', '-ec', ISOLATION, 'sh', ...script],
-      options,
-    );
-    const { runs, failures } = JSON.parse(stdout) as Report;
+    const { runs, failures } = await runIsolated('run-everywhere.js');
     t.is(runs, lines.length * situations.length);
+    t.deepEqual(failures.slice(0, 20), [], `${failures.length} runs failed`);
+  },
+);
+
+asRoot(
+  `no command runs a plugin of another user's cluster or of a pod that imitates one, or contacts it${skipped}`,
+  async (t) => {
+    const { runs, failures } = await runIsolated('run-beside-strangers.js');
+    t.true(runs > lines.length);
     t.deepEqual(failures.slice(0, 20), [], `${failures.length} runs failed`);
   },
 );
