@@ -1,5 +1,6 @@
 /** Measures pods' own metrics and Ingress requests for autoscalers. Loaded on the first request. */
 import type { Clock } from '../../runtime/process/clock.js';
+import { FairLimiter } from '../../runtime/process/fair-limiter.js';
 import { httpsCall } from '../../runtime/services/https-call.js';
 import { joinHostPort } from '../../schemas/addresses/listen-address.js';
 import type { PodMetricRequest, PodMetricValue } from '../../schemas/messages/custom-metrics.js';
@@ -23,12 +24,13 @@ const SCRAPE_MS = 3_000;
 const PAGE_BYTES_MAX = 4 * 1024 ** 2;
 /** Together with the size of a page, this bounds the memory of scrapes. */
 const CONCURRENT_SCRAPES_MAX = 16;
+/** Further scrapes, for namespaces that have none running. */
+const RESERVED_SCRAPES = 4;
 const NO_STREAMS = { openStream: () => Promise.reject(new Error('pods are scraped directly')) };
 
 export class CustomMetrics {
   readonly #rates: CounterRates;
-  readonly #lanes: Promise<unknown>[] = Array.from({ length: CONCURRENT_SCRAPES_MAX }, () => Promise.resolve());
-  #scrapes = 0;
+  readonly #scrapes = new FairLimiter(CONCURRENT_SCRAPES_MAX, RESERVED_SCRAPES);
 
   constructor(private readonly deps: CustomMetricsDependencies) {
     this.#rates = new CounterRates(deps.clock);
@@ -58,21 +60,12 @@ export class CustomMetrics {
   async #valueOf(known: KnownPod, { metric, selector }: PodMetricRequest): Promise<number> {
     const deadlineMs = this.deps.clock.monotonic() + 3 * SCRAPE_MS;
     const matches = selector ? compileSelector(selector) : () => true;
-    const read = () => this.#inLane(async () => readMetric(await this.#scrape(known, deadlineMs), metric, matches));
+    const scrape = async () => readMetric(await this.#scrape(known, deadlineMs), metric, matches);
+    const read = () => this.#scrapes.run(known.pod.metadata.namespace ?? '', scrape);
     const { isCounter, values } = await read();
     if (!isCounter) return [...values.values()].reduce((sum, value) => sum + value, 0);
     const key = JSON.stringify([known.pod.metadata.uid, metric, selector]);
     return this.#rates.of(key, values, async () => (await read()).values);
-  }
-
-  #inLane<T>(work: () => Promise<T>): Promise<T> {
-    const lane = this.#scrapes++ % CONCURRENT_SCRAPES_MAX;
-    const result = this.#lanes[lane]!.then(work);
-    this.#lanes[lane] = result.then(
-      () => {},
-      () => {},
-    );
-    return result;
   }
 
   /** Connects only to the pod's own address, and follows no redirect. */

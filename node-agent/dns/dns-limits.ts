@@ -6,9 +6,9 @@ export const dnsLimits = {
   upstreamPenaltyMs: 10_000,
   /** A server that causes a forwarding loop is skipped for this long, after which it may have been fixed. */
   loopPenaltyMs: 60_000,
-  /** Distinct queries in flight upstream. Further ones fail immediately, and their clients retry. */
+  /** A namespace's distinct queries in flight upstream. Further ones fail immediately, and their clients retry. */
   questionsMax: 1_000,
-  /** Client queries that are waiting for a response. Many of them may share one upstream query. */
+  /** A namespace's queries that are waiting for a response. Many of them may share one upstream query. */
   queriesMax: 4_000,
   /** How long a query for an alias waits for the first endpoint. musl repeats a query after 2.5 s. */
   holdMs: 2_000,
@@ -19,6 +19,7 @@ export const dnsLimits = {
   cacheSecondsMax: 30,
   cacheAnswersMax: 4_000,
   cacheBytesMax: 4 * 1024 * 1024,
+  /** A further TCP connection replaces one of the client that has the most. */
   connectionsMax: 256,
   /** The timeout for an idle TCP connection. */
   connectionIdleMs: 10_000,

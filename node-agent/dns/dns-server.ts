@@ -95,12 +95,20 @@ export class DnsServer {
 
   #serveTcp(tcp: Server): void {
     this.tcp = tcp;
-    tcp.maxConnections = dnsLimits.connectionsMax;
     tcp.on('connection', (socket) => {
+      if (this.#connections.size >= dnsLimits.connectionsMax) this.#makeRoom();
       this.#connections.add(socket);
       socket.once('close', () => this.#connections.delete(socket));
       void serveConnection(socket, this.#answer);
     });
+  }
+
+  /** Closes the oldest connection of the client that has the most, so that no pod can lock the others out. */
+  #makeRoom(): void {
+    const byClient = [...Map.groupBy(this.#connections, ({ remoteAddress }) => remoteAddress).values()];
+    const [oldest] = byClient.reduce((most, sockets) => (sockets.length > most.length ? sockets : most));
+    this.#connections.delete(oldest!);
+    oldest!.destroy();
   }
 
   #serveUdp(udp: UdpSocket): void {

@@ -5,6 +5,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import { type AgedAnswer, AnswerCache } from './answer-cache.js';
 import { dnsLimits } from './dns-limits.js';
 import { recordTypes, responseCodes } from './message-format.js';
@@ -30,6 +31,7 @@ const textOf = ({ address, port }: UpstreamServer) => `${address} port ${port}`;
 export class Forwarder {
   readonly #cache: AnswerCache;
   readonly #pending = new Map<string, Promise<Buffer | NoAnswer>>();
+  readonly #questions = new SharedSlots(dnsLimits.questionsMax);
   /** By server: until when it is tried last or, after a loop, skipped. */
   readonly #penalties = new Map<string, { readonly untilMs: number; readonly isLoop: boolean }>();
   /** Probe names that were sent to a server to see whether they loop back. */
@@ -39,8 +41,8 @@ export class Forwarder {
     this.#cache = new AnswerCache(deps.clock);
   }
 
-  /** `name` must be lowercase. */
-  async forward(name: string, query: UpstreamQuery): Promise<AgedAnswer | NoAnswer> {
+  /** `name` must be lowercase. `party` is the client's namespace. */
+  async forward(name: string, query: UpstreamQuery, party = ''): Promise<AgedAnswer | NoAnswer> {
     const probed = this.#probes.get(name);
     if (probed) return this.#onLoop(probed);
     const key = `${query.question.toString('latin1').toLowerCase()}${query.checkingDisabled}${query.wantsSignatures}`;
@@ -48,8 +50,12 @@ export class Forwarder {
     if (cached) return cached;
     let answer = this.#pending.get(key);
     if (!answer) {
-      if (this.#pending.size >= dnsLimits.questionsMax) return 'silence';
-      answer = this.#queryServers(name, query, key).finally(() => this.#pending.delete(key));
+      const release = this.#questions.tryTake(party);
+      if (!release) return 'silence';
+      answer = this.#queryServers(name, query, key).finally(() => {
+        this.#pending.delete(key);
+        release();
+      });
       this.#pending.set(key, answer);
     }
     const message = await answer;

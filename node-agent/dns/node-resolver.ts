@@ -39,6 +39,7 @@ export function createResolver(
     records,
     aliases: new AliasAnswerer({ ...feeds, clock, zone, records, podAt }),
     areRecordsMissing,
+    namespaceOf: (client) => podAt(client)?.namespace,
     ingressAddressOf(name, client) {
       const address = ingressAddressOf(name);
       return address !== undefined && isSelfCheck(name, podAt(client)) ? undefined : address;

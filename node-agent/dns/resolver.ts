@@ -1,5 +1,6 @@
 /** Answers DNS queries: cluster names from the cluster's records, all others from upstream servers. */
 import { CLUSTERSET_DOMAIN } from '../../schemas/multicluster/multicluster-service.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import { skipItem } from '../../runtime/process/skipped-items.js';
 import type { AliasAnswerer } from './alias-answerer.js';
 import { answerOf, TTL_SECONDS, type Zone } from './answerer.js';
@@ -28,6 +29,8 @@ export interface ResolverDependencies {
   /** Whether `records` is known to be incomplete. Cluster names without an answer then get SERVFAIL. */
   readonly areRecordsMissing?: () => boolean;
   readonly forwarder: Pick<Forwarder, 'forward'>;
+  /** Undefined if the client is no pod of this node. Namespaces share the limits on waiting queries. */
+  readonly namespaceOf?: (client: string) => string | undefined;
   /**
    * Returns the address at which pods reach a host name served by this machine's ingress proxy, or undefined for other
    * names.
@@ -36,7 +39,7 @@ export interface ResolverDependencies {
 }
 
 export class Resolver {
-  #waiting = 0;
+  readonly #waiting = new SharedSlots(dnsLimits.queriesMax);
 
   constructor(private readonly deps: ResolverDependencies) {}
 
@@ -61,16 +64,17 @@ export class Resolver {
     if (own?.answers.length === 0 && this.deps.areRecordsMissing?.()) return failureReply(query, 'silence');
     if (own && own.externalTarget === undefined)
       return fitted(query, writeAnswer(query, rotateAddresses(own, query.id), TTL_SECONDS), limitBytes);
-    if (this.#waiting >= dnsLimits.queriesMax) return failureReply(query, 'silence');
     const proxyAddresses = isForAddress(query) ? this.deps.ingressAddressOf?.(query.name, client) : undefined;
-    this.#waiting++;
+    const party = this.deps.namespaceOf?.(client) ?? '';
+    const release = this.#waiting.tryTake(party);
+    if (!release) return failureReply(query, 'silence');
     try {
-      if (own) return await this.#followed(query, own, limitBytes);
+      if (own) return await this.#followed(query, own, limitBytes, party);
       return await (proxyAddresses
-        ? this.#served(query, proxyAddresses, limitBytes)
-        : this.#forwarded(query, limitBytes));
+        ? this.#served(query, proxyAddresses, limitBytes, party)
+        : this.#forwarded(query, limitBytes, party));
     } finally {
-      this.#waiting--;
+      release();
     }
   }
 
@@ -79,39 +83,37 @@ export class Resolver {
    * pod is the pod itself. Names that exist externally are forwarded, because anyone who can write an Ingress could
    * otherwise hijack them.
    */
-  async #served(query: DnsQuery, address: string, limitBytes: number): Promise<Buffer | undefined> {
+  async #served(query: DnsQuery, address: string, limitBytes: number, party: string): Promise<Buffer | undefined> {
     const { name } = query;
     const question = questionOf(name, recordTypes.A);
     const result = isLocal(name)
       ? 'nobody'
-      : await this.deps.forwarder.forward(name, { question, checkingDisabled: false, wantsSignatures: false });
+      : await this.deps.forwarder.forward(name, { question, checkingDisabled: false, wantsSignatures: false }, party);
     if (result === 'silence') return failureReply(query, result);
     if (result !== 'nobody' && existsUpstream(result.message, question.length, name))
-      return this.#forwarded(query, limitBytes);
+      return this.#forwarded(query, limitBytes, party);
     const answers = query.type === recordTypes.A ? [{ name, type: 'A' as const, address }] : [];
     return fitted(query, writeAnswer(query, { code: responseCodes.noError, answers }, TTL_SECONDS), limitBytes);
   }
 
-  async #forwarded(query: DnsQuery, limitBytes: number): Promise<Buffer | undefined> {
-    const answer = await this.deps.forwarder.forward(query.name, {
+  async #forwarded(query: DnsQuery, limitBytes: number, party: string): Promise<Buffer | undefined> {
+    const upstreamQuery = {
       question: query.question,
       checkingDisabled: (query.flags & flagBits.checkingDisabled) !== 0,
       wantsSignatures: query.edns?.wantsSignatures ?? false,
-    });
+    };
+    const answer = await this.deps.forwarder.forward(query.name, upstreamQuery, party);
     if (typeof answer === 'string') return failureReply(query, answer);
     return fitted(query, answer.message, limitBytes, answer.agedSeconds) ?? failureReply(query, 'silence');
   }
 
   /** Adds the addresses of an ExternalName Service's target to the answer. */
-  async #followed(query: DnsQuery, own: DnsAnswer, limitBytes: number): Promise<Buffer | undefined> {
+  async #followed(query: DnsQuery, own: DnsAnswer, limitBytes: number, party: string): Promise<Buffer | undefined> {
     const name = own.externalTarget!;
     if (!isForAddress(query)) return fitted(query, writeAnswer(query, own, TTL_SECONDS), limitBytes);
     const question = questionOf(name, query.type);
-    const result = await this.deps.forwarder.forward(name, {
-      question,
-      checkingDisabled: false,
-      wantsSignatures: false,
-    });
+    const upstreamQuery = { question, checkingDisabled: false, wantsSignatures: false };
+    const result = await this.deps.forwarder.forward(name, upstreamQuery, party);
     if (result === 'silence') return failureReply(query, result);
     const addresses = result === 'nobody' ? [] : addressesIn(result.message, question.length, name, query.type);
     const answers = [...own.answers, ...addresses];

@@ -43,6 +43,7 @@ export class PodProbes implements ProbeResults {
   readonly #probed = new SparseMap<string, Probed>();
   /** Created lazily, since most pods have no probes. */
   #counts: ProbeCounts | undefined;
+  #namespace = '';
   #podIP = '';
   #suspensions = 0;
   #resumptions = 0;
@@ -79,6 +80,7 @@ export class PodProbes implements ProbeResults {
     earlier: EarlierFindings | undefined,
   ): void {
     if (this.#isStopped) return;
+    this.#namespace = pod.metadata.namespace ?? '';
     this.#podIP = podIP;
     const known = this.#probed.get(container.name);
     if (known?.id === state.id && !isBehind(known, earlier)) return;
@@ -155,7 +157,8 @@ export class PodProbes implements ProbeResults {
   async #run({ container, id }: Probed, type: ProbeType, probe: Probe): Promise<ProbeResult | undefined> {
     const suspensions = this.#suspensions;
     if (suspensions > this.#resumptions) return undefined;
-    const result = await runProbe(probe, { container, containerId: id, podIP: this.#podIP }, this.options);
+    const target = { container, containerId: id, namespace: this.#namespace, podIP: this.#podIP };
+    const result = await runProbe(probe, target, this.options);
     if (suspensions !== this.#suspensions) return undefined;
     (this.#counts ??= new ProbeCounts()).add(container.name, type, result.kind);
     return result;

@@ -18,6 +18,7 @@ export type Probe = NonNullable<Container['readinessProbe']> & {
 export interface ProbeTarget {
   readonly container: Container;
   readonly containerId: string;
+  readonly namespace: string;
   readonly podIP: string;
 }
 
@@ -58,7 +59,7 @@ async function tryOnce(probe: Probe, target: ProbeTarget, deps: ProbeMeans): Pro
     if (probe.exec && deps.faults?.active()?.isFrozen(target.containerId))
       return { kind: 'failure', message: 'the pod is frozen' };
     if (probe.exec)
-      return await deps.slots.run(target.podIP, () =>
+      return await deps.slots.run(target.namespace, target.podIP, () =>
         execProbe(expandedCommand(probe.exec?.command ?? [], target.container), target, deps, timeoutMs),
       );
     if (probe.httpGet) return await httpProbe(probe.httpGet, target, deps, timeoutMs);

@@ -1,6 +1,11 @@
+/** After this many urgent tasks in a row, another one runs, so that a stream of them cannot hold the queue. */
+const OVERTAKEN_MAX = 16;
+
 /** Runs at most `max` tasks at once. The others wait in order, urgent ones first. */
 export class Limiter {
   private running = 0;
+  /** How many urgent tasks have passed the first waiting one. */
+  private overtaken = 0;
   private readonly urgent: (() => void)[] = [];
   private readonly waiting: (() => void)[] = [];
 
@@ -12,9 +17,16 @@ export class Limiter {
     try {
       return await task();
     } finally {
-      const next = this.urgent.shift() ?? this.waiting.shift();
+      const next = this.takeNext();
       if (next) next();
       else this.running--;
     }
+  }
+
+  private takeNext(): (() => void) | undefined {
+    if (this.waiting.length === 0) return this.urgent.shift();
+    const isOvertaken = this.urgent.length > 0 && this.overtaken < OVERTAKEN_MAX;
+    this.overtaken = isOvertaken ? this.overtaken + 1 : 0;
+    return (isOvertaken ? this.urgent : this.waiting).shift();
   }
 }

@@ -42,11 +42,15 @@ export class RoundRobinQueue<T> {
     this.#append(group);
   }
 
-  shift(): T | undefined {
-    const group = this.#first;
+  /** Takes the next item. Groups that `isPassedOver` selects keep their places. */
+  shift(isPassedOver?: (name: string) => boolean): T | undefined {
+    let before: Group<T> | undefined;
+    let group = this.#first;
+    while (group && isPassedOver?.(group.name)) [before, group] = [group, group.next];
     if (!group) return undefined;
-    this.#first = group.next;
-    if (!this.#first) this.#last = undefined;
+    if (before) before.next = group.next;
+    else this.#first = group.next;
+    if (!group.next) this.#last = before;
     const { item, next } = group.first;
     this.#size--;
     group.size--;

@@ -48,7 +48,10 @@ export interface Controller {
    * must use `podsHome` (runtime/shards/ranking.ts). A controller with several shards ignores its home.
    */
   readonly home?: string;
-  /** The maximum number of keys reconciled concurrently. */
+  /**
+   * The number of keys reconciled concurrently. While slow keys occupy all of these workers, other namespaces get up to
+   * as many again, unless it is 1.
+   */
   readonly concurrency: number;
   /** Opens views and calls `context.watch`. Called once per instance, before any reconcile. */
   start(context: ControllerContext): Promise<void>;

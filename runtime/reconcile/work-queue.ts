@@ -1,6 +1,7 @@
 /**
  * A deduplicating queue of keys to reconcile. A key never runs concurrently with itself: if it is added while it runs,
  * it is queued again afterwards. Namespaces take turns, so that one with thousands of keys does not delay the others.
+ * If slow keys occupy all workers, each namespace that has none gets an extra one.
  */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
@@ -8,11 +9,18 @@ import type { Turn } from '../process/turn.js';
 import type { QueueMetrics } from '../metrics/queue-metrics.js';
 import { RoundRobinQueue } from '../process/round-robin-queue.js';
 
+/** A queue is held up if all its workers are busy, and none has finished for this long. */
+const HELD_UP_MS = 1_000;
+
+/** A key ends in `NAMESPACE/NAME`, and may have a prefix. All keys without a namespace form one group. */
+const namespaceOf = (key: ObjectKey): string => key.slice(0, key.lastIndexOf('/') + 1);
+
 export class WorkQueue {
   /** The keys that wait for a worker, and since when. */
   readonly #ready = new Map<ObjectKey, number>();
   readonly #order = new RoundRobinQueue<ObjectKey>();
-  readonly #running = new Set<ObjectKey>();
+  /** The group of each running key. */
+  readonly #running = new Map<ObjectKey, string>();
   readonly #requeued = new Set<ObjectKey>();
   readonly #delayed = new Map<ObjectKey, { atMs: number; timer: Timer }>();
   /** Running keys whose run began before `cancelDelay`. */
@@ -20,6 +28,10 @@ export class WorkQueue {
   #scheduled = false;
   #stopped = false;
   #held = false;
+  /** Lasts until a regular worker is free. */
+  #isHeldUp = false;
+  #heldUpTimer: Timer | undefined;
+  #finishedCount = 0;
 
   constructor(
     private readonly clock: Clock,
@@ -27,6 +39,7 @@ export class WorkQueue {
     private readonly concurrency: number,
     private readonly run: (key: ObjectKey) => Promise<void>,
     private readonly metrics?: QueueMetrics,
+    private readonly groupOf = namespaceOf,
   ) {}
 
   /** The number of keys that are waiting, running or delayed. */
@@ -78,6 +91,7 @@ export class WorkQueue {
 
   stop(): void {
     this.#stopped = true;
+    this.#heldUpTimer?.cancel();
     for (const { timer } of this.#delayed.values()) timer.cancel();
     this.#delayed.clear();
     if (this.metrics) this.metrics.depth -= this.#ready.size;
@@ -87,14 +101,15 @@ export class WorkQueue {
   #makeReady(key: ObjectKey): void {
     if (this.#stopped || this.#ready.has(key)) return;
     this.#ready.set(key, this.clock.monotonic());
-    this.#order.push(key.slice(0, key.lastIndexOf('/') + 1), key);
+    this.#order.push(this.groupOf(key), key);
     if (!this.metrics) return;
     this.metrics.adds++;
     this.metrics.depth++;
   }
 
   #schedule(): void {
-    if (this.#scheduled || this.#held || this.#stopped || this.#running.size >= this.concurrency) return;
+    if (this.#scheduled || this.#held || this.#stopped) return;
+    if (this.#running.size >= this.concurrency && !this.#isHeldUp) return this.#watchForHoldUp();
     this.#scheduled = true;
     this.turn.afterThisTurn(() => {
       this.#scheduled = false;
@@ -102,22 +117,45 @@ export class WorkQueue {
     });
   }
 
+  /** A controller with one worker relies on running one key at a time, so it never gets another. */
+  #watchForHoldUp(): void {
+    if (this.#heldUpTimer || this.concurrency === 1) return;
+    const finishedBefore = this.#finishedCount;
+    this.#heldUpTimer = this.clock.after(HELD_UP_MS, () => {
+      this.#heldUpTimer = undefined;
+      if (this.#finishedCount === finishedBefore) this.#isHeldUp = true;
+      if (this.#ready.size > 0) this.#schedule();
+    });
+  }
+
   #startReady(): void {
-    while (this.#ready.size > 0 && this.#running.size < this.concurrency) {
-      const key = this.#order.shift()!;
-      const sinceMs = this.#ready.get(key)!;
-      this.#ready.delete(key);
-      this.#running.add(key);
-      const startedMs = this.clock.monotonic();
-      if (this.metrics) this.metrics.depth--;
-      this.metrics?.waited(startedMs - sinceMs);
-      void this.run(key).finally(() => this.#handleFinished(key, startedMs));
-    }
+    for (let key = this.#takeNext(); key !== undefined; key = this.#takeNext()) this.#start(key);
+    if (this.#ready.size > 0 && !this.#isHeldUp) this.#watchForHoldUp();
+  }
+
+  #takeNext(): ObjectKey | undefined {
+    if (this.#ready.size === 0) return undefined;
+    if (this.#running.size < this.concurrency) return this.#order.shift();
+    if (!this.#isHeldUp || this.#running.size >= 2 * this.concurrency) return undefined;
+    const busy = new Set(this.#running.values());
+    return this.#order.shift((group) => busy.has(group));
+  }
+
+  #start(key: ObjectKey): void {
+    const sinceMs = this.#ready.get(key)!;
+    this.#ready.delete(key);
+    this.#running.set(key, this.groupOf(key));
+    const startedMs = this.clock.monotonic();
+    if (this.metrics) this.metrics.depth--;
+    this.metrics?.waited(startedMs - sinceMs);
+    void this.run(key).finally(() => this.#handleFinished(key, startedMs));
   }
 
   #handleFinished(key: ObjectKey, startedMs: number): void {
     this.metrics?.worked(this.clock.monotonic() - startedMs);
     this.#running.delete(key);
+    this.#finishedCount++;
+    if (this.#running.size < this.concurrency) this.#isHeldUp = false;
     if (this.#outdated.delete(key)) this.cancelDelay(key);
     if (this.#requeued.delete(key)) this.#makeReady(key);
     if (this.#ready.size > 0) this.#schedule();

@@ -4,6 +4,7 @@
  */
 import type { Mutation } from './mutations.js';
 import { chaosMutations } from './chaos-mutations.js';
+import { fairShareMutations } from './fair-share-mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { stackCommandMutations } from './stack-command-mutations.js';
 import { stackUpdateMutations } from './stack-update-mutations.js';
@@ -28,6 +29,7 @@ const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/commands/he
 
 export const testedMutations: readonly TestedMutation[] = [
   ...chaosMutations,
+  ...fairShareMutations,
   ...pauseMutations,
   ...stackCommandMutations,
   ...stackUpdateMutations,

@@ -2,10 +2,13 @@
  * The DNS server on real sockets at 127.0.0.1. The client is c-ares, Node's own resolver, which shares no code with it.
  */
 import { Resolver as Client } from 'node:dns/promises';
-import { connect } from 'node:net';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
 import type { ClusterRecords } from '../../../node-agent/dns/cluster-records.js';
 import { DnsServer, type Reply } from '../../../node-agent/dns/dns-server.js';
+import { dnsLimits } from '../../../node-agent/dns/dns-limits.js';
+import { framed } from '../../../node-agent/dns/tcp-frames.js';
 import { Forwarder } from '../../../node-agent/dns/forwarder.js';
 import { Resolver } from '../../../node-agent/dns/resolver.js';
 import { exchange } from '../../../node-agent/dns/socket-exchange.js';
@@ -109,4 +112,25 @@ test('without an upstream server, external names do not exist, and a Service tha
   client.setServers([`127.0.0.1:${port}`]);
   await t.throwsAsync(client.resolve4('www.example.com'), { code: 'ENOTFOUND' });
   t.deepEqual(await client.resolve4(`mail.${svc}`), []);
+});
+
+test("a client that opens all the TCP connections loses its own, and not another client's", async (t) => {
+  const { port } = await started(t, async (message) => message);
+  const open = async (localAddress: string) => {
+    const socket = connect({ host: '127.0.0.1', port, localAddress }).on('error', () => {});
+    t.teardown(() => socket.destroy());
+    await once(socket, 'connect');
+    return socket;
+  };
+  const isAnswered = async (socket: Socket) => {
+    socket.write(framed(Buffer.from('query')));
+    const [answer] = await Promise.race([once(socket, 'data'), once(socket, 'close')]);
+    return Buffer.isBuffer(answer);
+  };
+  const earlier = await open('127.0.0.2');
+  const closed = once((await open('127.0.0.3')).resume(), 'close');
+  for (let i = 0; i < dnsLimits.connectionsMax; i++) await open('127.0.0.3');
+  await closed;
+  t.true(await isAnswered(earlier));
+  t.true(await isAnswered(await open('127.0.0.4')));
 });

@@ -7,6 +7,8 @@ export const DEFAULT_PULLS_MAX = 50;
 export const SLOT_MS = 900_000;
 /** A site's nodes share its link, so more slots would not help it, and a large site would take them all. */
 const SITE_SHARE = 10;
+/** A namespace chooses its registry, and so how long it keeps its slots. It leaves this part of them to the others. */
+const RESERVED_SHARE = 10;
 
 export type PullPhase = 'waiting' | 'pulling' | 'idle';
 
@@ -32,21 +34,18 @@ export function pullPhaseOf(pod: PodItem): PullPhase {
   return reason === 'Pulling' ? 'pulling' : 'idle';
 }
 
-/** Grants slots in the order of waiting. Pods on nodes that are not ready neither get nor occupy one. */
+/** Namespaces take turns, each in the order of waiting. Pods on nodes that are not ready neither get nor occupy a slot. */
 export function planSlots(pullers: readonly Puller[], limit: number, nowMs: number): SlotPlan {
   const reachable = pullers.filter(({ node }) => node?.prePulls && node.conditions['Ready'] === 'True');
   const holders = reachable.filter(({ phase, sinceMs }) => phase === 'pulling' && nowMs - sinceMs < SLOT_MS);
   const queue = reachable
     .filter(({ phase, node }) => phase === 'waiting' && node?.conditions['DiskPressure'] !== 'True')
     .sort((a, b) => a.sinceMs - b.sinceMs);
-  const bySite = Map.groupBy(holders, ({ node }) => node?.site);
+  const slots = new Slots(limit, holders);
   const grant: PodItem[] = [];
-  for (const puller of queue) {
-    if (holders.length + grant.length >= limit) break;
-    const ofSite = bySite.get(puller.node?.site) ?? [];
-    if (ofSite.length >= Math.ceil(limit / SITE_SHARE)) continue;
-    bySite.set(puller.node?.site, [...ofSite, puller]);
-    grant.push(puller.pod);
+  for (const puller of slots.inTurns(queue)) {
+    if (slots.isFull) break;
+    if (slots.tryTake(puller)) grant.push(puller.pod);
   }
   const oldestMs = holders.reduce((oldest, { sinceMs }) => Math.min(oldest, sinceMs), nowMs);
   return {
@@ -54,4 +53,62 @@ export function planSlots(pullers: readonly Puller[], limit: number, nowMs: numb
     release: pullers.flatMap(({ pod, phase }) => (phase === 'idle' && pod.pull?.hasSlot && isActive(pod) ? [pod] : [])),
     expiryMs: grant.length < queue.length ? oldestMs + SLOT_MS : undefined,
   };
+}
+
+/** Who holds the slots, by site and by namespace. */
+class Slots {
+  readonly #bySite = new Map<string | undefined, Puller[]>();
+  readonly #byNamespace = new Map<string, number>();
+  readonly #siteShare: number;
+  /** Beyond its share, a site has a slot for each namespace that has none there. */
+  readonly #siteMax: number;
+  #taken = 0;
+
+  constructor(
+    private readonly limit: number,
+    holders: readonly Puller[],
+  ) {
+    this.#siteShare = Math.ceil(limit / SITE_SHARE);
+    this.#siteMax = 2 * this.#siteShare;
+    // A node can report any number of its pods as pulling, so only as many count as its site could have been granted.
+    for (const ofSite of Map.groupBy(holders, ({ node }) => node?.site).values())
+      for (const holder of ofSite.slice(0, this.#siteMax)) this.#add(holder);
+  }
+
+  get isFull(): boolean {
+    return this.#taken >= this.limit;
+  }
+
+  /** Orders the pods by how many slots their namespace would hold before each. Otherwise they keep their order. */
+  inTurns(queue: readonly Puller[]): Puller[] {
+    const ahead = new Map(this.#byNamespace);
+    const turns = queue.map((puller) => {
+      const turn = ahead.get(puller.pod.namespace) ?? 0;
+      ahead.set(puller.pod.namespace, turn + 1);
+      return { puller, turn };
+    });
+    return turns.sort((a, b) => a.turn - b.turn).map(({ puller }) => puller);
+  }
+
+  tryTake(puller: Puller): boolean {
+    const { pod, node } = puller;
+    const namespaceMax = this.limit - Math.floor(this.limit / RESERVED_SHARE);
+    if (this.#held(pod) >= namespaceMax) return false;
+    const ofSite = this.#bySite.get(node?.site) ?? [];
+    const hasSlotThere = ofSite.some((holder) => holder.pod.namespace === pod.namespace);
+    if (ofSite.length >= (hasSlotThere ? this.#siteShare : this.#siteMax)) return false;
+    this.#add(puller);
+    return true;
+  }
+
+  #held({ namespace }: PodItem): number {
+    return this.#byNamespace.get(namespace) ?? 0;
+  }
+
+  #add(puller: Puller): void {
+    const { pod, node } = puller;
+    this.#bySite.set(node?.site, [...(this.#bySite.get(node?.site) ?? []), puller]);
+    this.#byNamespace.set(pod.namespace, this.#held(pod) + 1);
+    this.#taken++;
+  }
 }

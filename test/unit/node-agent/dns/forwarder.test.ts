@@ -1,4 +1,5 @@
 import test from 'ava';
+import { dnsLimits } from '../../../../node-agent/dns/dns-limits.js';
 import { Forwarder } from '../../../../node-agent/dns/forwarder.js';
 import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-format.js';
 import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
@@ -38,9 +39,10 @@ function aForwarder(behaviours: Record<string, Behaviour>, stubs: Record<string,
       return behaviours[address]!(query);
     },
   });
-  const ask = async (name: string) => {
+  const ask = async (name: string, namespace?: string) => {
     const question = questionOf(name, recordTypes.A);
-    const answer = await forwarder.forward(name, { question, checkingDisabled: false, wantsSignatures: false });
+    const query = { question, checkingDisabled: false, wantsSignatures: false };
+    const answer = await forwarder.forward(name, query, namespace);
     if (typeof answer === 'string') return answer;
     const code = answer.message[3]! & 0xf;
     return code === 0 ? answer.message.subarray(-4).join('.') : `code ${code}`;
@@ -137,4 +139,12 @@ test('the upstream list holds default servers and stub domain servers', (t) => {
     { address: 'fd00::2', port: 54 },
   ]);
   t.throws(() => upstreamChoice('10.0.0.2,'), { message: /"" is not a valid DNS server/ });
+});
+
+test('a namespace that asks for names whose server hangs uses up only its own share', async (t) => {
+  const hangs: Behaviour = () => new Promise(() => {});
+  const { ask } = aForwarder({ '10.0.0.1': answers('1.2.3.4'), '10.0.0.2': hangs }, { 'slow.example': ['10.0.0.2'] });
+  for (let i = 0; i < 3 * dnsLimits.questionsMax; i++) void ask(`n${i}.slow.example`, 'slow');
+  t.is(await ask('www.example.com', 'slow'), 'silence');
+  t.is(await ask('www.example.com', 'shop'), '1.2.3.4');
 });

@@ -7,7 +7,7 @@ test('exec probes queue for a slot, but a hung probe blocks them for at most 15 
   const slots = new ExecSlots(1, clock);
   const begun: string[] = [];
   const probe = (name: string, ends: Promise<void>) =>
-    slots.run('pod', () => {
+    slots.run('default', 'pod', () => {
       begun.push(name);
       return ends;
     });
@@ -32,6 +32,12 @@ test('exec probes queue for a slot, but a hung probe blocks them for at most 15 
 test("a pod's probe does not wait for all probes of another pod", async (t) => {
   const slots = new ExecSlots(1, new ManualClock());
   let order = '';
-  await Promise.all(['a', 'a', 'a', 'a', 'b'].map((pod) => slots.run(pod, async () => (order += pod))));
+  await Promise.all(['a', 'a', 'a', 'a', 'b'].map((pod) => slots.run('default', pod, async () => (order += pod))));
   t.is(order, 'aabaa');
+});
+
+test("a namespace's probe does not wait for the hung probes of another", async (t) => {
+  const slots = new ExecSlots(4, new ManualClock());
+  for (let pod = 0; pod < 100; pod++) void slots.run('slow', `pod-${pod}`, () => new Promise(() => {}));
+  t.is(await slots.run('shop', 'web', async () => 'ran'), 'ran');
 });

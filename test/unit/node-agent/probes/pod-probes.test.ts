@@ -19,7 +19,13 @@ for (const suspendedMs of [100, 60_500])
       onDead: () => reports.push('dead'),
     } as unknown as PodProbesOptions);
     const livenessProbe = { exec: { command: ['check'] }, periodSeconds: 10, failureThreshold: 1 };
-    probes.add({} as Pod, { name: 'db', livenessProbe } as Container, { id: '1' } as ContainerState, '', undefined);
+    probes.add(
+      { metadata: { namespace: 'shop' } } as Pod,
+      { name: 'db', livenessProbe } as Container,
+      { id: '1' } as ContainerState,
+      '',
+      undefined,
+    );
     await clock.advance(100);
     const resume = probes.suspend();
     await clock.advance(suspendedMs);

@@ -8,11 +8,14 @@ async function ran(command: readonly string[], env: readonly object[]): Promise<
     commandRun = given;
     return { exitCode: 0, output: '' };
   };
-  const means: any = { runtime: { execSync }, slots: { run: (_pod: string, work: () => unknown) => work() } };
+  const means: any = {
+    runtime: { execSync },
+    slots: { run: (_namespace: string, _pod: string, work: () => unknown) => work() },
+  };
   const container: any = { name: 'c', env };
   const result = await runProbe(
     { exec: { command: [...command] } },
-    { container, containerId: 'id', podIP: '' },
+    { container, containerId: 'id', namespace: 'default', podIP: '' },
     means,
   );
   return result.kind === 'success' ? commandRun : [result.message];
@@ -37,8 +40,8 @@ for (const [given, expected] of [
 test('a redirect to another host succeeds with a warning, and a probe that errors is retried', async (t) => {
   const container: any = { name: 'c' };
   const transport = { http: async () => ({ status: 302, body: 'over there' }) };
-  const target = { container, containerId: 'id', podIP: '10.0.0.5' };
-  const means: any = { transport, slots: { run: (_pod: string, work: () => unknown) => work() } };
+  const target = { container, containerId: 'id', namespace: 'default', podIP: '10.0.0.5' };
+  const means: any = { transport, slots: { run: (_namespace: string, _pod: string, work: () => unknown) => work() } };
   const warning = 'Probe terminated redirects, Response body: over there';
   t.deepEqual(await runProbe({ httpGet: { port: 80 } }, target, means), { kind: 'success', warning });
   let tries = 0;

@@ -20,3 +20,11 @@ test('the limiter caps concurrency, runs urgent tasks first and frees the slot o
   await Promise.all([first, ...rest]);
   t.deepEqual(order, ['fails', 'urgent', 'waits']);
 });
+
+test('urgent tasks that keep coming do not starve another task', async (t) => {
+  const limiter = new Limiter(1);
+  let urgentRuns = 0;
+  const urgent = Array.from({ length: 100 }, () => limiter.run(async () => urgentRuns++, true));
+  t.is(await limiter.run(async () => urgentRuns), 17);
+  await Promise.all(urgent);
+});

@@ -97,3 +97,33 @@ test('a cancelled delay frees its timer, and so does one that the current run ad
   await end('a');
   t.is(queue.depth, 1);
 });
+
+test("a namespace whose slow keys occupy all workers delays another's keys by a second", async (t) => {
+  const { clock, queue, started, end } = aQueue(2);
+  for (const key of ['slow/1', 'slow/2', 'slow/3']) queue.add(key);
+  await settle();
+  for (const key of ['shop/1', 'shop/2']) queue.add(key);
+  await clock.advance(999);
+  t.deepEqual(started, ['slow/1', 'slow/2']);
+  await clock.advance(1);
+  await settle();
+  t.deepEqual(started.slice(2), ['shop/1']);
+  await end('shop/1');
+  t.deepEqual(started.slice(2), ['shop/1', 'shop/2'], 'the next one does not wait again');
+  await end('shop/2');
+  await end('slow/1');
+  t.deepEqual(started.slice(4), ['slow/3']);
+});
+
+for (const [concurrency, workersMax] of [
+  [1, 1],
+  [3, 6],
+] as const)
+  test(`with a concurrency of ${concurrency}, slow keys of many namespaces get ${workersMax} workers`, async (t) => {
+    const { clock, queue, started } = aQueue(concurrency);
+    for (let namespace = 0; namespace < 20; namespace++) queue.add(`team-${namespace}/web`);
+    await settle();
+    await clock.advance(60_000);
+    await settle();
+    t.is(started.length, workersMax);
+  });

@@ -71,6 +71,25 @@ test('slots go to the pods that have waited longest, and a site gets at most a t
   t.deepEqual(granted([aPuller('a1', 'pulling'), ...crowd], 20), ['a2', 'b1']);
 });
 
+const inNamespace = (namespace: string, puller: Puller): Puller => ({ ...puller, pod: { ...puller.pod, namespace } });
+
+test('a namespace with many slow pulls leaves slots to another, in the fleet and in each site', (t) => {
+  const crowd = [...'abcdefghijklmnopqrst'].map((site) => inNamespace('slow', aPuller(`${site}1`, 'waiting')));
+  t.is(granted(crowd, 10).length, 9);
+  const holding = crowd.map((puller, index): Puller => (index < 9 ? { ...puller, phase: 'pulling' } : puller));
+  t.deepEqual(granted([...holding, inNamespace('shop', aPuller('a2', 'waiting', 5))], 10), ['a2']);
+});
+
+test('namespaces take turns, however long the pods of one have waited', (t) => {
+  const early = ['a', 'b', 'c'].map((name) => inNamespace('slow', aPuller(name, 'waiting')));
+  t.deepEqual(granted([...early, inNamespace('shop', aPuller('d', 'waiting', 5))], 2), ['a', 'd']);
+});
+
+test('a node that reports all its pods as pulling does not stop the pulls of other sites', (t) => {
+  const claimed = Array.from({ length: 110 }, (_, index) => aPuller(`a${index}`, 'pulling'));
+  t.deepEqual(granted([...claimed, aPuller('b', 'waiting')], 50), ['b']);
+});
+
 test('a slow pull stops counting when its slot expires', (t) => {
   const pullers = [aPuller('a', 'pulling', 5), aPuller('b', 'waiting')];
   t.like(planSlots(pullers, 1, SLOT_MS), { grant: [], expiryMs: SLOT_MS + 5 });
