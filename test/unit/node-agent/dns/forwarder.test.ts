@@ -90,7 +90,7 @@ test('a stub domain uses its own servers, and the longest matching domain wins',
     { '10.0.0.1': answers('1.1.1.1'), '10.0.0.2': answers('2.2.2.2'), '10.0.0.3': answers('3.3.3.3') },
     { corp: ['10.0.0.2'], 'lab.corp': ['10.0.0.3'] },
   );
-  t.deepEqual(await Promise.all(['a.corp', 'corp', 'x.lab.corp', 'acorp'].map(ask)), [
+  t.deepEqual(await Promise.all(['a.corp', 'corp', 'x.lab.corp', 'acorp'].map((name) => ask(name))), [
     '2.2.2.2',
     '2.2.2.2',
     '3.3.3.3',
