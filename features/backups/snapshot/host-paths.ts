@@ -48,13 +48,15 @@ async function inspect(path: string, target: string, context: JobContext): Promi
       return refuse(`${above} is a symbolic link, which backups do not follow: mount the real path`);
     if (isLast && !found.isDirectory() && !found.isFile()) return { kind: 'special' };
   }
-  if (isBeingRestored(path, context)) return refuse('its restore has not finished');
   if (await isReplacedUnderPod(path, context)) return refuse(REPLACED);
   return { kind: 'present', isEmpty: await isEmptyDirectory(hostRoot + path) };
 }
 
-const isBeingRestored = (path: string, { dataDirectory }: JobContext): boolean =>
-  readHolds(dataDirectory).some((hold) => !hold.isReadOnly && overlaps(hold.path, path) && isInForce(hold));
+/** A hold stops only its namespace's pods, and any workload gets one for a missing path. So it stops no other's backup. */
+const isBeingRestored = (namespace: string, path: string, { dataDirectory }: JobContext): boolean =>
+  readHolds(dataDirectory).some(
+    (hold) => hold.namespace === namespace && !hold.isReadOnly && overlaps(hold.path, path) && isInForce(hold),
+  );
 
 async function isEmptyDirectory(path: string): Promise<boolean> {
   try {
@@ -113,6 +115,8 @@ export async function locateHostPath(
   const state = await inspect(hostPath, target, context);
   if (state.kind !== 'present')
     throw new Error(`failed to read ${hostPath}: ${state.kind === 'refused' ? state.message : `it is ${state.kind}`}`);
+  if (isBeingRestored(volume.namespace, hostPath, context))
+    throw new Error(`failed to read ${hostPath}: its restore has not finished`);
   const copierArgument = [volume.volume, context.hostRoot ?? '', hostPath, ...excludedBy(context, target)].join('\n');
   return { ...volume, path: (context.hostRoot ?? '') + hostPath, copyName: volume.volume, copierArgument };
 }
