@@ -2,6 +2,7 @@
 import { HUB_ONLY_ANNOTATION, isFederated } from '../federation/federated-namespace.js';
 import { directoryOfVolume } from '../kinds/storage/directory-volumes.js';
 import { keyOfObject, type KubeObject, type PersistentVolume } from '../meta/object.js';
+import { messageInAdvice } from '../text/advice-text.js';
 import { type ClaimBackup, summarizeBackup } from './claim-backup.js';
 import { isHostPathRecord } from './host-paths.js';
 import type { Coverage, InventoryItem, InventorySource } from './inventory.js';
@@ -23,7 +24,9 @@ export function describeForeignVolume({ spec: { csi, nfs } }: PersistentVolume):
 }
 
 /** Translates the result of the last backup. `acceptance` says how to accept the gap. */
-export function coverageFrom({ state, message, last }: ClaimBackup, namespace: string, acceptance: string): Coverage {
+export function coverageFrom(backup: ClaimBackup, namespace: string, acceptance: string): Coverage {
+  const { state, last } = backup;
+  const message = backup.message && messageInAdvice(backup.message);
   const backUp = `run \`troupe backup now -n ${namespace}\``;
   if (state === 'BackedUp') return { state: 'Covered', last };
   if (state === 'Skipped') return { state: 'Accepted', message, last };

@@ -1,6 +1,7 @@
 /** Finds what one workload needs beside its claims and its objects. Pure, and shared with the dashboard. */
 import { controllerOf, type KubeObject, type PodSpec, type Volume } from '../meta/object.js';
 import { stackAnnotations, stackOf } from '../stacks/stack-labels.js';
+import { nameInAdvice } from '../text/advice-text.js';
 import { isOfMachine, isWithin, normalizePath } from './host-paths.js';
 import { BACKUP_ACCEPT_GAP, BACKUP_INCLUDE, BACKUP_METHOD } from './volume-backup.js';
 
@@ -8,7 +9,7 @@ export interface Need {
   readonly kind: 'HostPath' | 'Storage' | 'Image';
   /** A path, an address or an image. */
   readonly name: string;
-  /** Such as `the host path /srv`. */
+  /** Such as `the host path /srv`. It is safe in advice. */
   readonly description: string;
   /** Where the containers have it. An annotation can name these too. */
   readonly mountPaths: readonly string[];
@@ -28,6 +29,19 @@ export function podSpecOf(object: KubeObject): PodSpec | undefined {
   return Array.isArray(found?.containers) ? found : undefined;
 }
 
+/** The spec that the workload's pods get: a StatefulSet's claim templates replace the volumes of the same name. */
+export function effectivePodSpecOf(workload: KubeObject): PodSpec | undefined {
+  const spec = podSpecOf(workload);
+  const templates: KubeObject[] = (workload.kind === 'StatefulSet' && workload['spec'].volumeClaimTemplates) || [];
+  if (!spec || templates.length === 0) return spec;
+  const claims = [...new Set(templates.map(({ metadata }) => metadata?.name))];
+  const volumes = [
+    ...(spec.volumes ?? []).filter(({ name }) => !claims.includes(name)),
+    ...claims.map((name) => ({ name, persistentVolumeClaim: { claimName: `${name}-${workload.metadata.name}-0` } })),
+  ];
+  return { ...spec, volumes };
+}
+
 /** False for an object that another workload controls, and which that one stands for. */
 export function isTopWorkload(object: Parameters<typeof controllerOf>[0]): boolean {
   return !/^(apps|batch)\/v1$/.test(controllerOf(object)?.apiVersion ?? '');
@@ -39,7 +53,7 @@ const isMirror = ({ metadata }: KubeObject): boolean =>
 
 /** The paths of the hostPath volumes, also of a pod's summary. */
 export function hostPathsOf(workload: KubeObject): string[] {
-  const volumes = isMirror(workload) ? [] : (podSpecOf(workload)?.volumes ?? []);
+  const volumes = isMirror(workload) ? [] : (effectivePodSpecOf(workload)?.volumes ?? []);
   return volumes.flatMap(({ hostPath }) => (hostPath ? normalizePath(hostPath.path) : []));
 }
 
@@ -74,13 +88,15 @@ export function pinnedNodeOf({ nodeName, nodeSelector, affinity }: PodSpec): str
 function sourceOf({ hostPath, nfs, csi }: Volume): Pick<Need, 'kind' | 'name' | 'description'> | undefined {
   if (hostPath && !/Socket|CharDevice/.test(hostPath.type ?? '')) {
     const name = normalizePath(hostPath.path);
-    return { kind: 'HostPath', name, description: `the host path ${name}` };
+    return { kind: 'HostPath', name, description: `the host path ${nameInAdvice(name)}` };
   }
   if (nfs) {
     const name = `${nfs.server}:${nfs.path}`;
-    return { kind: 'Storage', name, description: `the NFS share ${name}` };
+    return { kind: 'Storage', name, description: `the NFS share ${nameInAdvice(name)}` };
   }
-  return csi && { kind: 'Storage', name: csi.driver, description: `an inline volume of the CSI driver ${csi.driver}` };
+  if (!csi) return undefined;
+  const description = `an inline volume of the CSI driver ${nameInAdvice(csi.driver)}`;
+  return { kind: 'Storage', name: csi.driver, description };
 }
 
 /** The mounts whose data is outside the pod and its claims. */
@@ -107,7 +123,7 @@ function anonymousVolumesOf(workload: KubeObject, { containers, volumes = [] }: 
   return [...unmounted, ...ofReplicas.map(({ mountPath }) => mountPath)].map((name) => ({
     kind: 'Storage',
     name,
-    description: `the anonymous volume ${name}`,
+    description: `the anonymous volume ${nameInAdvice(name)}`,
     mountPaths: [],
   }));
 }
@@ -115,7 +131,12 @@ function anonymousVolumesOf(workload: KubeObject, { containers, volumes = [] }: 
 function localImagesOf({ containers, initContainers = [] }: PodSpec): Need[] {
   return [...containers, ...initContainers]
     .filter(({ imagePullPolicy }) => imagePullPolicy === 'Never')
-    .map(({ image = '' }) => ({ kind: 'Image', name: image, description: `the image ${image}`, mountPaths: [] }));
+    .map(({ image = '' }) => ({
+      kind: 'Image',
+      name: image,
+      description: `the image ${nameInAdvice(image)}`,
+      mountPaths: [],
+    }));
 }
 
 export const projectDirectoryOf = (workload: KubeObject): string | undefined =>
@@ -135,7 +156,7 @@ function mistakesOf(workload: KubeObject, mounts: readonly Need[]): Need[] {
     .map((name) => ({
       kind: 'Storage',
       name,
-      description: `${name}, which ${BACKUP_INCLUDE} names but no hostPath volume mounts`,
+      description: `${nameInAdvice(name)}, which ${BACKUP_INCLUDE} names but no hostPath volume mounts`,
       mountPaths: [],
     }));
 }
@@ -148,7 +169,7 @@ function isOfSystem(workload: KubeObject): boolean {
 
 /** Returns a read-only mount only if it is included, or pins a stack's service to its node. */
 export function needsOf(workload: KubeObject): Need[] {
-  const pod = podSpecOf(workload);
+  const pod = effectivePodSpecOf(workload);
   if (!pod || isOfSystem(workload)) return [];
   const isStack = stackOf(workload) !== undefined;
   const mounts = outsideMountsOf(pod).map((mount) => ({ ...mount, isIncluded: isIncluded(workload, mount) }));

@@ -3,6 +3,7 @@ import { backOffMs } from '../back-off.js';
 import { conditionOf } from '../meta/conditions.js';
 import { type Condition, controllerOf, type KubeObject } from '../meta/object.js';
 import { formatTime, parseTime } from '../meta/time.js';
+import { messageInAdvice, nameInAdvice } from '../text/advice-text.js';
 
 /** The annotation with which an Ingress requests its certificates. */
 export const CLUSTER_ISSUER = 'cert-manager.io/cluster-issuer';
@@ -30,7 +31,7 @@ export interface Obstacle {
 export const conditionIn = ({ status }: KubeObject, type: string): Condition | undefined =>
   conditionOf<Condition>(status?.conditions, type);
 
-const detailOf = (message = 'no reason is given'): string => message.trim().replace(/[.:]$/, '');
+const detailOf = (message = 'no reason is given'): string => messageInAdvice(message).trim().replace(/[.:]$/, '');
 
 /** For a Certificate whose last attempt has failed, also while the next one runs. */
 export function explainFailedAttempt(certificate: KubeObject): Obstacle | undefined {
@@ -64,13 +65,13 @@ export function explainRequest(request: KubeObject): Obstacle | undefined {
   if (reason !== 'Pending' || !message.startsWith('Referenced ')) return undefined;
   const { name, kind = 'Issuer' } = request['spec'].issuerRef;
   return {
-    cause: `The ${kind} ${name} ${message.includes('not found') ? 'does not exist' : 'is not ready'}.`,
+    cause: `The ${nameInAdvice(`${kind} ${name}`)} ${message.includes('not found') ? 'does not exist' : 'is not ready'}.`,
     advice: kind === 'ClusterIssuer' && name === DEFAULT_ISSUER ? ENABLE_ADVICE : 'Create or correct the issuer.',
   };
 }
 
 function adviceForHttp(reason: string, domain: string): string {
-  const record = `Point the DNS record of ${domain} at the cluster's public address`;
+  const record = `Point the DNS record of ${nameInAdvice(domain)} at the cluster's public address`;
   if (DNS_ERROR.test(reason)) return `The name does not resolve. ${record}.`;
   if (!reason.startsWith(SELF_CHECK)) return `${record}, and open port 80 to the internet.`;
   if (!reason.includes('failed to perform self check'))
@@ -85,7 +86,7 @@ export function explainChallenge({ spec, status }: KubeObject): Obstacle | undef
   const advice =
     spec.type === 'HTTP-01' ? adviceForHttp(reason, spec.dnsName) : "Check the issuer's DNS provider and the zone.";
   return {
-    cause: `The ACME challenge for ${spec.dnsName} fails: ${detailOf(reason)}.`,
+    cause: `The ACME challenge for ${nameInAdvice(spec.dnsName)} fails: ${detailOf(reason)}.`,
     advice: reason.startsWith('Waiting for') ? `${advice} The check is repeated every 10 seconds.` : advice,
   };
 }

@@ -60,12 +60,16 @@ function affectedLines({ owner, objects, count }: Problem, text: (words: string)
 const field = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) => (index === 0 ? `    ${label}: ` : '').padEnd(LABEL_WIDTH) + line);
 
-/** Also joins the lines of a message, so that it cannot imitate other output. */
+/**
+ * Also joins the lines of a message, so that it cannot imitate other output. A command stays on one line, so that it can
+ * be pasted, and only the line of the problem's own command starts with `$`.
+ */
 function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
-  for (const word of text.split(/\s+/).filter(Boolean)) {
+  for (const word of text.match(/(?:`[^`]*`|\S)+/g) ?? []) {
     const last = lines.at(-1);
-    if (last !== undefined && last.length + word.length < width) lines[lines.length - 1] = `${last} ${word}`;
+    if (last !== undefined && (last.length + word.length < width || word.startsWith('$')))
+      lines[lines.length - 1] = `${last} ${word}`;
     else lines.push(word);
   }
   return lines;

@@ -5,6 +5,7 @@ import type { LogSource } from '../../../schemas/problems/problem.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 import { stackOf } from '../../../schemas/stacks/stack-labels.js';
 import { HEALTHY_RUN_MS, runsOnce } from '../../../schemas/stacks/pod-settings.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
 
@@ -85,7 +86,7 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   if (!last) return [];
   const endedMs = timeOr(pod, last.finishedAt);
   const log = logOf(pod, status, state?.running !== undefined);
-  const command = `kubectl logs ${argumentsOf(pod)} -c ${container.name}${state?.terminated ? '' : ' --previous'}`;
+  const command = `kubectl logs ${argumentsOf(pod)} -c ${shellWord(container.name)}${state?.terminated ? '' : ' --previous'}`;
   const restarts =
     restartCount > 0 ? ` It has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}.` : '';
   const sinceMs = isBackingOff ? sinceOf(pod, conditionWith(pod, 'Ready', 'False')) : endedMs;

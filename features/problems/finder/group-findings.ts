@@ -1,6 +1,7 @@
 /** Merges the findings of an owner that have the same reason into one problem, and sorts the problems. Pure. */
 import { formatTime } from '../../../schemas/meta/time.js';
 import { type LogSource, type Problem, type ProblemObject, problemReasons } from '../../../schemas/problems/problem.js';
+import { messageInAdvice } from '../../../schemas/text/advice-text.js';
 import type { Finding } from './finding.js';
 
 /** A finding that applies now. */
@@ -57,8 +58,8 @@ function merge(all: readonly Report[]): FoundProblem {
     since: formatTime(
       reports.reduce((first, one) => Math.min(first, one.startMs ?? one.finding.sinceMs), finding.sinceMs),
     ),
-    cause: shorten(finding.cause + describeOtherNodes(finding, reports)),
-    event: event && shorten(event),
+    cause: shorten(messageInAdvice(finding.cause + describeOtherNodes(finding, reports))),
+    event: event && shorten(messageInAdvice(event)),
     advice,
     command,
     objects: reports.slice(0, OBJECTS_MAX).map(({ object }) => object),

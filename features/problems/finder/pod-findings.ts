@@ -5,6 +5,7 @@ import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sin
 import { findJobFailure } from './workload-findings.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { isDormantSpare } from '../../../schemas/kinds/pod/spares.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 /** Volumes are provisioned, and preempted pods stop, within this time. */
 const PENDING_GRACE_MS = 15 * SECOND;
@@ -60,7 +61,10 @@ function findFailure(pod: Pod): Finding[] {
       ? `The pod failed${status?.reason ? ` (${status.reason})` : ''}${status?.message ? `: ${sentence(status.message)}` : '.'}`
       : `Container ${failed.name} exited with ${describeExit(exit)}.`;
   const sinceMs = timeOr(pod, exit?.finishedAt ?? conditionWith(pod, 'Ready', 'False')?.lastTransitionTime);
-  const logged = failed && { log: logOf(pod, failed), command: `kubectl logs ${argumentsOf(pod)} -c ${failed.name}` };
+  const logged = failed && {
+    log: logOf(pod, failed),
+    command: `kubectl logs ${argumentsOf(pod)} -c ${shellWord(failed.name)}`,
+  };
   if (owner?.kind === 'Job') {
     // A Job retries, so its pod's failure matters only as the cause of the Job's own.
     const unless: Finding['unless'] = async (lookup, list, nowMs) => {

@@ -1,6 +1,7 @@
 /** Restores host paths on this machine, asks before it replaces files, and reports what it did. */
 import path from 'node:path';
 import type { VolumeSnapshot } from '../../../../schemas/backups/volume-backup.js';
+import { nameInAdvice } from '../../../../schemas/text/advice-text.js';
 import { runningClusters } from '../../../../server/lifecycle/running-clusters.js';
 import { confirm, isInteractive } from '../../../../server/process/prompt.js';
 import { stderr } from '../../../../server/process/terminal.js';
@@ -20,7 +21,7 @@ export const describeChanged = (count: number): string =>
   count === 1 ? '1 existing file differs from the backup' : `${count} existing files differ from the backup`;
 
 export const describeKept = (hostPath: string, changed: number, command: string): string =>
-  `${hostPath} was left as it is, because ${describeChanged(changed)}. To move its files aside and restore it, stop its pods and run ${command}.`;
+  `${nameInAdvice(hostPath)} was left as it is, because ${describeChanged(changed)}. To move its files aside and restore it, stop its pods and run ${command}.`;
 
 export class HostPathRestorer {
   constructor(
@@ -39,7 +40,8 @@ export class HostPathRestorer {
       target.access.target.startsWith('/') ? target.access.target : undefined,
     ];
     const untouchable = [...own.flatMap((one) => one ?? []), ...runningClusters().map(({ directory }) => directory)];
-    stderr.line(`Restoring ${hostPath} from ${time} …`);
+    const shown = nameInAdvice(hostPath);
+    stderr.line(`Restoring ${shown} from ${time} …`);
     const result = await restoreFiles({
       path: hostPath,
       restic: target.open(repository),
@@ -49,12 +51,12 @@ export class HostPathRestorer {
       mayOverwrite: async (changed) =>
         !options.yes &&
         isInteractive() &&
-        confirm(`In ${hostPath}, ${describeChanged(changed)}. Move its files aside, and restore it?`, false),
-    }).catch(({ message }: Error) => Promise.reject(new Error(`failed to restore ${hostPath}: ${message}`)));
+        confirm(`In ${shown}, ${describeChanged(changed)}. Move its files aside, and restore it?`, false),
+    }).catch(({ message }: Error) => Promise.reject(new Error(`failed to restore ${shown}: ${nameInAdvice(message)}`)));
     if (result.kind === 'kept') return result;
-    if (result.replaced) stderr.line(`What ${hostPath} had before is kept as ${result.replaced}.`);
+    if (result.replaced) stderr.line(`What ${shown} had before is kept as ${nameInAdvice(result.replaced)}.`);
     if (process.geteuid?.() !== 0)
-      stderr.line(`The files in ${hostPath} now belong to you, because only root can restore their owners.`);
+      stderr.line(`The files in ${shown} now belong to you, because only root can restore their owners.`);
     return result;
   }
 }

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { isWithin, normalizePath } from '../../../../schemas/backups/host-paths.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { nameInAdvice } from '../../../../schemas/text/advice-text.js';
 import type { BackupItem } from '../backup-contents.js';
 import type { Hold, Holds } from './holds.js';
 
@@ -26,16 +27,17 @@ export function hasData(path: string): boolean {
 function holdOfData(item: BackupItem, path: string, { workers, holds }: HoldFacts): Hold | undefined {
   const { namespace, snapshot, flaw, nodes = [] } = item;
   const place = { namespace, path };
+  const shown = nameInAdvice(path);
   const anyway = `To start without its data, run ${holds.commandFor(place, '--as-is')}.`;
   const isOfWorker = nodes.length > 0 && nodes.every((node) => workers.includes(node));
   if (!snapshot) {
-    const message = `${path} is missing, and has no backup: ${flaw}. Its pods in ${namespace} stay down. Once you have put the data there, or to start without it, run ${holds.commandFor(place, '--as-is')}.`;
+    const message = `${shown} is missing, and has no backup: ${flaw}. Its pods in ${namespace} stay down. Once you have put the data there, or to start without it, run ${holds.commandFor(place, '--as-is')}.`;
     return hasData(path) && !isOfWorker ? undefined : { ...place, message, workers: isOfWorker ? nodes : undefined };
   }
   const restore = holds.commandFor(place);
-  if (!isOfWorker) return { ...place, snapshot, message: `${path} is not restored yet. Run ${restore}. ${anyway}` };
+  if (!isOfWorker) return { ...place, snapshot, message: `${shown} is not restored yet. Run ${restore}. ${anyway}` };
   // A worker must not decide what is written to this machine.
-  const message = `${path} was on the worker ${nodes[0]}. If you trust its files, restore them on this machine with ${restore}. ${anyway}`;
+  const message = `${shown} was on the worker ${nodes[0]}. If you trust its files, restore them on this machine with ${restore}. ${anyway}`;
   return { ...place, message, workers: nodes };
 }
 
@@ -46,7 +48,7 @@ function holdOfReadOnly({ namespace, name: path, stack, nodes = [] }: BackupItem
   // The restore of a path below it creates it, but without its own files.
   const isCreated = restored.some((one) => isWithin(path, one)) && !restored.some((one) => isWithin(one, path));
   const then = isCreated ? `run ${facts.holds.commandFor(place, '--as-is')}` : 'its pods start by themselves';
-  const message = `${path} is missing, which stack ${stack?.name} mounts read-only. Put it back, for example from the project's repository; then ${then}. If the project is elsewhere now, run \`troupe stack deploy ${stack?.name}\` there.`;
+  const message = `${nameInAdvice(path)} is missing, which stack ${stack?.name} mounts read-only. Put it back, for example from the project's repository; then ${then}. If the project is elsewhere now, run \`troupe stack deploy ${stack?.name}\` there.`;
   const workers = nodes.every((node) => facts.workers.includes(node)) ? nodes : undefined;
   return { ...place, message, isReadOnly: true, endsWhenPresent: !isCreated, workers };
 }

@@ -1,6 +1,7 @@
 /** The host paths that a backup has although none of its workloads mounts them, as after `stack down`. Pure. */
 import { overlaps, recordNameOf } from '../../../../schemas/backups/host-paths.js';
 import type { InventoryItem, InventorySource } from '../../../../schemas/backups/inventory.js';
+import { nameInAdvice } from '../../../../schemas/text/advice-text.js';
 import type { BackupItem } from '../backup-contents.js';
 
 /** `used` is the inventory of `source`. */
@@ -10,7 +11,7 @@ export function findUnusedHostPaths(source: InventorySource, used: readonly Inve
     const name = last?.hostPath;
     if (!last || name === undefined || recordNameOf(name) !== record) return [];
     if (used.some((item) => item.kind === 'HostPath' && item.namespace === namespace && item.name === name)) return [];
-    const [description, objects] = [`the unused host path ${name}`, [`VolumeBackup/${record}`]];
+    const [description, objects] = [`the unused host path ${nameInAdvice(name)}`, [`VolumeBackup/${record}`]];
     return [
       { kind: 'HostPath', namespace, name, description, objects, record, nodes: [last.node], state: 'Covered', last },
     ];
@@ -33,9 +34,9 @@ export function findReasonToLeave(
   const { node } = item.last!;
   if (!isReplaced(node)) return `it was on node ${node}`;
   const other = items.find((one) => one !== item && one.kind === 'HostPath' && overlaps(one.name, item.name));
-  if (other) return `it overlaps ${other.name} of namespace ${other.namespace}`;
+  if (other) return `it overlaps ${nameInAdvice(other.name)} of namespace ${other.namespace}`;
   return hasData(item.name) ? 'it has files' : undefined;
 }
 
 export const describeUnused = ({ name, last }: InventoryItem, reason: string, command: string): string =>
-  `${name} is not restored, because ${reason}. To restore its backup from ${last!.time}, run ${command}.`;
+  `${nameInAdvice(name)} is not restored, because ${reason}. To restore its backup from ${last!.time}, run ${command}.`;
