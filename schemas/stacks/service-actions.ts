@@ -11,7 +11,7 @@ export const STOPPED_REPLICAS = 'stack.troupe.dev/stopped-replicas';
 /** Absent if the service stopped because it had run once. */
 const STOPPED_BY_USER = 'stack.troupe.dev/stopped-by-user';
 /** A DaemonSet has no replicas, so a stopped one selects this label, which no node has. */
-const NO_NODE = 'stack.troupe.dev/stopped';
+export const NO_NODE = 'stack.troupe.dev/stopped';
 /** On a workload: the services that it depends on, separated by commas. */
 export const DEPENDS_ON = 'stack.troupe.dev/depends-on';
 

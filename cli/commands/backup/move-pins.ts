@@ -5,11 +5,13 @@ import { WORKLOAD_TYPES } from '../../../schemas/backups/inventory.js';
 import { hostPathsOf, isTopWorkload, pinnedNodeOf, podSpecOf } from '../../../schemas/backups/workload-needs.js';
 import { controllerOf, type KubeObject, type PodSpec } from '../../../schemas/meta/object.js';
 import { isFinishedJob } from '../../../schemas/stacks/service-actions.js';
+import { messageInAdvice } from '../../../schemas/text/advice-text.js';
 import { truncate } from '../../../schemas/text/truncate.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { ignoreCodes } from './list-items.js';
 import { selectRestored } from './namespace/restored-objects.js';
 import { listWorkloads } from './read-inventory.js';
+import { tryPod } from './try-pod.js';
 
 type Pins = Pick<PodSpec, 'nodeName' | 'nodeSelector' | 'affinity'>;
 
@@ -107,10 +109,11 @@ export async function recreatePods(
     const nodeName = hostPathsOf(draft).length > 0 ? node : undefined;
     const spec = { ...draft['spec'], ...movedPins(draft['spec'], (one) => lost.includes(one), node), nodeName };
     const body = { ...draft, metadata: { name, labels, annotations }, spec };
-    await retryRequests(() => client.json('POST', `/api/v1/namespaces/${namespace}/pods`, { body }))
+    await tryPod(client, namespace!, body)
+      .then(() => retryRequests(() => client.json('POST', `/api/v1/namespaces/${namespace}/pods`, { body })))
       .catch(ignoreCodes(409))
       .catch(({ message }: Error) =>
-        refused.push(`${namespace}/Pod/${name} went with its node: ${message}. Apply it again.`),
+        refused.push(`${namespace}/Pod/${name} went with its node: ${messageInAdvice(message)}. Apply it again.`),
       );
   }
   return refused;

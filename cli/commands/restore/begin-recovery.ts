@@ -1,9 +1,10 @@
 /** What a recovery must do before the restored cluster starts. */
 import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import { isAdmittedWriter } from '../../../features/backups/host-path-admission.js';
 import type { InventorySource } from '../../../schemas/backups/inventory.js';
 import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
 import type { BackupItem } from '../backup/backup-contents.js';
-import { Holds } from '../backup/host-paths/holds.js';
+import { type Hold, Holds } from '../backup/host-paths/holds.js';
 import { hasData as hasFiles, planHolds } from '../backup/host-paths/plan-holds.js';
 import { describeUnused, findReasonToLeave } from '../backup/host-paths/unused-host-paths.js';
 import type { RecoveryJournal } from './recovery-journal.js';
@@ -63,6 +64,15 @@ function planUnused(
   return { included, kept };
 }
 
+function withUse(hold: Hold, pods: readonly KubeObject[], unused: readonly BackupItem[]): Hold {
+  const { namespace, path } = hold;
+  return {
+    ...hold,
+    isAdmitted: pods.some((pod) => pod.metadata.namespace === namespace && isAdmittedWriter(pod, path)),
+    isUnused: unused.some((item) => item.namespace === namespace && item.name === path),
+  };
+}
+
 /** Holds the host paths, and returns what the journal needs for the later steps. */
 export function beginRecovery(
   cluster: LocalCluster,
@@ -72,8 +82,9 @@ export function beginRecovery(
   const { included, kept } = planUnused(cluster, start);
   const items = [...start.items, ...included];
   const holds = new Holds(cluster);
-  holds.replaceAll(isSimulated ? [] : planHolds({ items, volumes: source.volumes, workers, holds }));
   const pods = source.workloads.filter(({ kind }) => kind === 'Pod');
+  const planned = isSimulated ? [] : planHolds({ items, volumes: source.volumes, workers, holds });
+  holds.replaceAll(planned.map((hold) => withUse(hold, pods, included)));
   const nodes = [...pods.flatMap(({ spec }) => spec.nodeName ?? []), ...items.flatMap((item) => item.nodes ?? [])];
   const unbound = new Set(source.claims.filter(({ spec }) => !spec.volumeName).map(keyOfObject));
   const hasData = ({ kind, namespace, name }: BackupItem) => kind !== 'Claim' || !unbound.has(keyOf(namespace, name));

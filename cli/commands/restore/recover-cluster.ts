@@ -69,7 +69,8 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const cluster = isRepeated ? existing! : await restoreObjects(snapshot, target, access.cluster, options);
   if (options.dryRun) return;
   const workloads = new WorkloadRecovery(cluster);
-  await workloads.restoreHostPaths(new HostPathRestorer(target, options, cluster.data));
+  const restorer = new HostPathRestorer(target, options, cluster.data);
+  await workloads.restoreAdmittedHostPaths(restorer);
   if (isRepeated || !cluster.fleet) await ensureRunning(cluster, options);
   await withOwnClient(cluster, async (client) => {
     const { spec } = await retryRequests(() => requirePolicy(client));
@@ -82,6 +83,8 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
       });
     const volumes = new VolumeRecovery(client, cluster, await findOwnNodeName(cluster));
     const claims = await volumes.run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
+    // After the volumes, which an admission webhook may need.
+    await workloads.restoreOtherHostPaths(client, restorer);
     const shortfalls = await workloads.finish(client, volumes.node);
     const { time, siteNodes, awaited } = readJournal(cluster)!;
     const spared = [...awaited, ...siteNodes, ...volumes.uncheckedNodes];

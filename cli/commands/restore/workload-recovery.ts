@@ -6,6 +6,7 @@ import { labelOf } from '../../../schemas/backups/inventory.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject, PersistentVolume } from '../../../schemas/meta/object.js';
 import { namespaceOf } from '../../../schemas/stacks/object-names.js';
+import { nameInAdvice } from '../../../schemas/text/advice-text.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
@@ -13,6 +14,8 @@ import { listItems } from '../backup/list-items.js';
 import type { BackupItem } from '../backup/backup-contents.js';
 import { type Hold, Holds } from '../backup/host-paths/holds.js';
 import { describeKept, type HostPathRestorer } from '../backup/host-paths/host-path-restorer.js';
+import { hasData } from '../backup/host-paths/plan-holds.js';
+import { describeRefused, findWriteRefusal } from '../backup/host-paths/write-refusal.js';
 import { NODES } from './lost-nodes.js';
 import { movedPins, movePins, recreatePods } from '../backup/move-pins.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
@@ -32,22 +35,36 @@ export class WorkloadRecovery {
     this.#holds = new Holds(cluster);
   }
 
-  /** Needs no running cluster. A path that is not restored stays held. */
-  async restoreHostPaths(restorer: HostPathRestorer): Promise<void> {
-    for (const hold of this.#holds.list().filter(({ snapshot }) => snapshot)) {
-      const result = await restorer
-        .restore(hold.path, hold.snapshot!)
-        .catch(({ message }: Error) => void stderr.line(message));
-      if (result?.kind === 'restored') this.#holds.release(hold);
-      else if (result?.isComplete) this.#keep(hold, result.changed);
-      else if (result) this.#holds.putUndecided(hold, result.changed);
+  /** Restores the paths that the backup's pods write to. Needs no running cluster. One that is not restored stays held. */
+  async restoreAdmittedHostPaths(restorer: HostPathRestorer): Promise<void> {
+    for (const hold of this.#holds.list()) if (hold.snapshot && hold.isAdmitted) await this.#restore(hold, restorer);
+  }
+
+  /** Restores the paths of stopped and deleted workloads, if admission lets their namespace's pods write there. */
+  async restoreOtherHostPaths(client: ClusterClient, restorer: HostPathRestorer): Promise<void> {
+    for (const hold of this.#holds.list().filter(({ snapshot, isAdmitted }) => snapshot && !isAdmitted)) {
+      const refusal = await findWriteRefusal(client, hold);
+      const line = refusal && describeRefused(hold.path, refusal, this.#holds.commandFor(hold));
+      if (!line) await this.#restore(hold, restorer);
+      else if (hold.isUnused || hasData(hold.path)) this.#keep(hold, line);
+      else this.#holds.putRefused(hold, line);
     }
   }
 
-  /** Files that are all there, but differ, are probably newer. */
-  #keep(hold: Hold, changed: number): void {
-    const kept = describeKept(hold.path, changed, this.#holds.commandFor(hold, '--overwrite'));
-    updateJournal(this.cluster, { kept: { ...readJournal(this.cluster)!.kept, [hold.path]: kept } });
+  async #restore(hold: Hold, restorer: HostPathRestorer): Promise<void> {
+    const result = await restorer
+      .restore(hold.path, hold.snapshot!)
+      .catch(({ message }: Error) => void stderr.line(message));
+    if (result?.kind === 'restored') this.#holds.release(hold);
+    // Files that are all there, but differ, are probably newer.
+    else if (result?.isComplete)
+      this.#keep(hold, describeKept(hold.path, result.changed, this.#holds.commandFor(hold, '--overwrite')));
+    else if (result) this.#holds.putUndecided(hold, result.changed);
+  }
+
+  /** Leaves the path as it is, and lets its pods start. `line` says why. */
+  #keep(hold: Hold, line: string): void {
+    updateJournal(this.cluster, { kept: { ...readJournal(this.cluster)!.kept, [hold.path]: line } });
     this.#holds.release(hold);
   }
 
@@ -95,7 +112,7 @@ export class WorkloadRecovery {
   }
 
   #describeImage({ namespace, name, objects, stack }: BackupItem): string {
-    const subject = `${namespace}/${objects[0]} needs the image ${name}, which no backup has`;
+    const subject = `${namespace}/${objects[0]} needs the image ${nameInAdvice(name)}, which no backup has`;
     if (!stack) return `${subject}. Build or load it on this machine.`;
     const flags = [
       ...(stack.directory === undefined ? [] : ['--project-directory', stack.directory]),

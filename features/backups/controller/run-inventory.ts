@@ -1,17 +1,11 @@
 /** The inventory as a BackupRun sees it, and the host paths that it may read. */
-import { placementOf } from '../../../actors/controllers/workloads/placement.js';
 import { hostPathUidOf } from '../../../schemas/backups/host-paths.js';
 import { type InventoryItem, takeInventory } from '../../../schemas/backups/inventory.js';
 import { BACKUP_METHOD } from '../../../schemas/backups/volume-backup.js';
-import {
-  hostPathMethodOf,
-  hostPathsOf,
-  isTopWorkload,
-  podSpecOf,
-  templateOf,
-} from '../../../schemas/backups/workload-needs.js';
+import { hostPathMethodOf, hostPathsOf, isTopWorkload } from '../../../schemas/backups/workload-needs.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { keyOf, keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
+import { findAccessRefusal } from '../host-path-admission.js';
 import { policyOf, repositoryOf, siteLimitOf } from './backup-target.js';
 import { type BackupWork, itemsOf } from './backup-views.js';
 import type { CoveredData, Omission } from './claim-coverage.js';
@@ -51,7 +45,7 @@ export async function coverageOfHostPath(
   const isMounted = own.some(
     (one) => one.kind === 'Pod' && one['spec'].nodeName === node && hostPathsOf(one).includes(hostPath),
   );
-  const refusal = isMounted ? undefined : await findRefusal(work, workload, node);
+  const refusal = isMounted ? undefined : await findRefusal(work, workload, hostPath, node);
   if (refusal) return { result: 'NotCovered', message: `no pod may mount it on node ${node}: ${refusal}`, claimUid };
   const method = hostPathMethodOf(workload);
   if (method !== 'Pause' && method !== 'Live')
@@ -60,39 +54,21 @@ export async function coverageOfHostPath(
   return { key, claimUid, method, node, hostPath, repository: repositoryOf(key, hostPath, node) };
 }
 
-/**
- * Anyone who can write a workload can name any path in it. So a path that no pod mounts is read only if admission would
- * let the workload's pod mount it there.
- */
+/** For a path that no pod mounts on the node. */
 async function findRefusal(
   { views, client }: BackupWork,
   workload: KubeObject,
-  node: string,
+  path: string,
+  nodeName: string,
 ): Promise<string | undefined> {
-  const [spec, target] = [podSpecOf(workload)!, views.nodes.get(node)];
-  if (!target) return 'the node does not exist';
-  // A stopped DaemonSet selects no node, and a cordon does not last.
-  const taints = target.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
-  if (!placementOf({ spec: { ...spec, nodeSelector: {} } }, { ...target, taints }).starts)
-    return 'its pod cannot run there';
-  const { labels, annotations } = templateOf(workload)?.metadata ?? {};
-  const name = `backup-probe-${workload.metadata.uid}`;
-  const metadata = { name, namespace: workload.metadata.namespace, labels, annotations };
-  // A StatefulSet adds the volumes of its claims to each pod.
-  const claims = ((workload['spec'].volumeClaimTemplates ?? []) as KubeObject[]).map((one) => one.metadata.name);
-  const volumes = [
-    ...(spec.volumes ?? []).filter((one) => !claims.includes(one.name)),
-    ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
-  ];
-  try {
-    await client.create(
-      'pods',
-      { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes } },
-      { dryRun: true },
-    );
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof StatusError)) throw error;
-    return error.message;
-  }
+  const node = views.nodes.get(nodeName);
+  if (!node) return 'the node does not exist';
+  return findAccessRefusal(workload, { path, isWrite: false, node }, async (pod) => {
+    try {
+      return (await client.create('pods', pod, { dryRun: true })).stored.object;
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error;
+      return error.message;
+    }
+  });
 }

@@ -15,6 +15,7 @@ const OF_TRANSFER = { module: 'features/backups/controller/transfer-phases.js', 
 export const backupCommandMutations: readonly TestedMutation[] = [
   { ...OF_TRANSFER, name: 'a deleted claim is reported as moved', find: 'deleted.length === 0', replace: 'true' },
   { ...RESTORED, name: 'a finished Job runs again', find: '!conditions.some(', replace: '![].some(' },
+  { ...RESTORED, name: 'a quota follows the workloads', find: 'return 2;', replace: 'return 7;' },
   { ...COPIED, name: "a copy gets the original's hosts", find: 'PUBLISHING.test(type)', replace: 'false' },
   { ...COPIED, name: "a copy writes to the original's host path", find: 'spec.replicas = 0;', replace: '' },
   { ...NODES, name: 'a volume leaves its site', find: 'one.node.site === from.node.site', replace: 'true' },

@@ -10,6 +10,7 @@ import { findSnapshot, type VolumeSnapshot } from '../../../../schemas/backups/v
 import { outsideMountsOf } from '../../../../schemas/backups/workload-needs.js';
 import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
+import { nameInAdvice } from '../../../../schemas/text/advice-text.js';
 import { formatBytes } from '../../../../schemas/text/format-bytes.js';
 import { machineName } from '../../../../server/node/machine.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
@@ -21,6 +22,7 @@ import { readBackups } from '../read-backups.js';
 import { findOwnNodeName } from '../own-node.js';
 import { Holds } from './holds.js';
 import { describeChanged, type HostPathOptions, HostPathRestorer } from './host-path-restorer.js';
+import { findWriteRefusal } from './write-refusal.js';
 
 interface OneHostPathOptions extends TargetOptions, HostPathOptions {
   readonly namespace: string;
@@ -45,11 +47,14 @@ export async function restoreHostPath(options: OneHostPathOptions): Promise<void
   await withClient(options, async (client) => {
     const target = await openTarget(options);
     const snapshot = await chooseSnapshot(client, target, place.path, options);
-    const obstacle = await findObstacle(client, place.path, snapshot.node, await findLocalNode(options));
+    const own = await findLocalNode(options);
+    const obstacle =
+      (await findObstacle(client, place.path, snapshot.node, own)) ??
+      (await findWriteRefusal(client, { ...place, node: snapshot.node === own ? own : undefined }));
     if (obstacle) throw new Error(`cannot restore ${place.path}: ${obstacle}`);
     stderr.line(`The backup of ${place.path} from ${snapshot.time} has ${formatBytes(snapshot.bytes)}.`);
     if (options.dryRun) return void stderr.line('No changes were made (--dry-run).');
-    const message = `The restore of ${place.path} has not finished. Repeat it, or start anyway with ${holds?.commandFor(place, '--as-is')}.`;
+    const message = `The restore of ${nameInAdvice(place.path)} has not finished. Repeat it, or start anyway with ${holds?.commandFor(place, '--as-is')}.`;
     if (!before) holds?.put({ ...place, message });
     const result = await new HostPathRestorer(target, options, cluster?.data).restore(place.path, snapshot);
     if (result.kind === 'restored' || !before) holds?.release(place);

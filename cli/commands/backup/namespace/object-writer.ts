@@ -6,7 +6,9 @@ import type { IObjectMeta } from '../../../../schemas/api/meta-v1.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { stderr } from '../../../../server/process/terminal.js';
 import { ignoreCodes } from '../list-items.js';
+import { tryPod } from '../try-pod.js';
 import { dropNodePorts } from './copied-objects.js';
+import { mergeNamespaceMetadata } from './namespace-metadata.js';
 import { CLAIM, nameOf, typeOf } from './restored-objects.js';
 
 export class ObjectWriter {
@@ -32,9 +34,14 @@ export class ObjectWriter {
       dropNodePorts(object);
       return post();
     };
-    const stored = (await this.find(object)) ?? (await post().catch(retryWithOtherPorts)) ?? (await this.find(object));
+    const existing = await this.find(object);
+    if (!existing && typeOf(object) === 'Pod') await tryPod(this.client, this.namespace, body).catch(ignoreCodes(409));
+    const created = existing ? undefined : await post().catch(retryWithOtherPorts);
+    const stored = existing ?? created ?? (await this.find(object));
     // These may have existed before the restore.
-    if (['Namespace', 'ServiceAccount'].includes(typeOf(object))) await this.patch(object, body);
+    if (typeOf(object) === 'Namespace' && stored && !created)
+      await this.patch(object, { metadata: mergeNamespaceMetadata(stored.metadata, body.metadata) });
+    if (typeOf(object) === 'ServiceAccount') await this.patch(object, body);
     if (typeOf(object) === CLAIM) await this.patch(object, { metadata: body.metadata });
     if (stored) this.#uids.set(uid, stored.metadata.uid);
   }
@@ -59,6 +66,12 @@ export class ObjectWriter {
   async patch(object: KubeObject, body: object, subresource = ''): Promise<void> {
     const path = this.#pathOf(object, object.metadata.name) + subresource;
     await retryRequests(() => this.client.json('PATCH', path, { body, contentType: 'application/merge-patch+json' }));
+  }
+
+  /** Such as `deployments.apps`, as quotas name it. */
+  resourceOf({ apiVersion, kind }: KubeObject): string {
+    const { plural, group } = this.types.requireForObject(apiVersion, kind);
+    return group ? `${plural}.${group}` : plural;
   }
 
   #pathOf({ apiVersion, kind }: KubeObject, name?: string): string {

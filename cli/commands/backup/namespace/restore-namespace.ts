@@ -1,5 +1,5 @@
 /** `troupe restore --namespace`: brings one namespace back into the running cluster. Safe to repeat. */
-import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { findObject } from '../../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../../client/resource-types.js';
 import { requirePolicy } from '../../../../features/backups/cluster/stored-policy.js';
@@ -15,7 +15,7 @@ import { stderr, stdout } from '../../../../server/process/terminal.js';
 import { withClient } from '../../addon/addon-client.js';
 import type { SnapshotChoice } from '../cluster-snapshot.js';
 import { findStoredTypes } from '../export-namespaces.js';
-import { activeTransfers, followTransfer, progressPrinter } from '../follow-request.js';
+import { activeTransfers, followTransfer } from '../follow-request.js';
 import { listItems } from '../list-items.js';
 import {
   backupsOfNamespace,
@@ -35,6 +35,7 @@ import { ObjectWriter } from './object-writer.js';
 import { RestoredClaims } from './restored-claims.js';
 import { RestoredHostPaths } from './restored-host-paths.js';
 import { CLAIM, isContent, isSettled, nameOf, RECORD, RESTORING, selectRestored, typeOf } from './restored-objects.js';
+import { writeObjects } from './write-objects.js';
 
 export interface NamespaceOptions extends TargetOptions, HostPathOptions {
   readonly fleet: string;
@@ -107,8 +108,11 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
     for (const line of describeContents(items, Date.now())) stderr.line(line);
     if (!(await mayProceed(remarks, options))) return;
     stderr.line('After Ctrl-C or a failure, repeat this command to continue.');
-    const kept = await hostPaths.restore();
-    await write(writer, claims, drafts, mark);
+    const kept: string[] = [];
+    await writeObjects(writer, drafts, mark, {
+      restoreClaims: () => claims.restore(),
+      restoreHostPaths: async () => void kept.push(...(await hostPaths.restore(drafts))),
+    });
     for (const line of kept) stdout.line(line);
     const undo =
       namespace === 'default'
@@ -165,35 +169,4 @@ async function mayProceed({ notes, risks }: Remarks, { dryRun, yes }: NamespaceO
   else if (risks.length > 0 && !yes && !(isInteractive() && (await confirm('Restore anyway?', false))))
     throw new Error('nothing was changed: pass --yes to accept these warnings');
   return !dryRun;
-}
-
-async function write(
-  writer: ObjectWriter,
-  claims: RestoredClaims,
-  drafts: readonly KubeObject[],
-  mark: string,
-): Promise<void> {
-  const [namespace, show] = [drafts[0]!, progressPrinter()];
-  const annotations = { ...namespace.metadata.annotations, [RESTORING]: mark };
-  await writer.create({ ...namespace, metadata: { ...namespace.metadata, annotations } });
-  await claims.restore();
-  const refused = new Set<KubeObject>();
-  const noteRefusal = (draft: KubeObject) => (error: Error) => {
-    const line = `failed to restore ${nameOf(draft)}: ${error.message}`;
-    // Without these, pods would run unprotected, or get empty volumes and new passwords.
-    if (!(error instanceof ServerError) || /NetworkPolicy$|^PersistentVolumeClaim$|^Secret$/.test(draft.kind))
-      throw new Error(line);
-    stderr.line(line);
-    refused.add(draft);
-  };
-  for (const [i, draft] of drafts.entries()) {
-    show(`Creating objects: ${i} of ${drafts.length}`);
-    await writer.create(draft).catch(noteRefusal(draft));
-  }
-  for (const draft of drafts) await writer.link(draft).catch(noteRefusal(draft));
-  if (refused.size > 0)
-    throw new Error(
-      `${refused.size} of ${drafts.length} objects were refused: fix the causes, and repeat this command`,
-    );
-  await writer.patch(namespace, { metadata: { annotations: { [RESTORING]: null } } });
 }

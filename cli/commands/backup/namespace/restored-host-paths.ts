@@ -8,8 +8,9 @@ import type { Holds } from '../host-paths/holds.js';
 import { describeKept, type HostPathRestorer } from '../host-paths/host-path-restorer.js';
 import { findObstacle } from '../host-paths/restore-host-path.js';
 import { movedPins } from '../move-pins.js';
-import { planHolds } from '../host-paths/plan-holds.js';
+import { hasData, planHolds } from '../host-paths/plan-holds.js';
 import { describeUnused } from '../host-paths/unused-host-paths.js';
+import { describeRefused, findWriteRefusal } from '../host-paths/write-refusal.js';
 import { listItems } from '../list-items.js';
 import type { Remarks } from './copied-objects.js';
 import { nameOf } from './restored-objects.js';
@@ -97,7 +98,7 @@ export class RestoredHostPaths {
   }
 
   /** Returns one line for each path that keeps its files, or keeps its pods down. */
-  async restore(): Promise<string[]> {
+  async restore(drafts: readonly KubeObject[]): Promise<string[]> {
     const { holds } = this;
     const lines = [...this.#starts, ...this.#unused];
     for (const hold of holds ? planHolds({ items: this.#lacking, volumes: [], workers: [], holds }) : []) {
@@ -106,6 +107,13 @@ export class RestoredHostPaths {
     }
     for (const item of this.#planned.toSorted((a, b) => a.name.length - b.name.length)) {
       const place = { namespace: item.namespace, path: item.name };
+      const node = item.snapshot!.node === this.node ? this.node : undefined;
+      const refusal = await findWriteRefusal(this.client, { ...place, node, drafts });
+      if (refusal) {
+        const line = describeRefused(item.name, refusal, commandFor(item));
+        lines.push(holds && !hasData(item.name) ? holds.putRefused(place, line) : line);
+        continue;
+      }
       const result = await this.restorer.restore(item.name, item.snapshot!);
       if (result.kind === 'restored') holds?.release(place);
       else if (holds && !result.isComplete) lines.push(holds.putUndecided(place, result.changed));

@@ -4,8 +4,11 @@ import { COPY_OF_ANNOTATION } from '../../../../schemas/federation/site-copies.j
 import { controllerOf, type KubeObject, type PersistentVolumeClaim } from '../../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../../schemas/meta/pod-phase.js';
 import { podSpecOf } from '../../../../schemas/backups/workload-needs.js';
+import { nameInAdvice } from '../../../../schemas/text/advice-text.js';
 
 export const CLAIM = 'PersistentVolumeClaim';
+export const QUOTA = 'ResourceQuota';
+const LIMIT_RANGE = 'LimitRange';
 export const RECORD = 'VolumeBackup.backup.troupe.dev';
 /** Annotation on a Namespace until its restore is complete: `NAMESPACE TIME ID` of the backup. */
 export const RESTORING = 'backup.troupe.dev/restoring';
@@ -31,6 +34,15 @@ const RECREATED_BY_OWNER = [
   'ResourceClaim.resource.k8s.io',
 ];
 const FIRST = ['Namespace', 'ServiceAccount', 'Role.rbac.authorization.k8s.io'];
+const PASSIVE = [
+  'Secret',
+  'ConfigMap',
+  CLAIM,
+  'Service',
+  'Endpoints',
+  'EndpointSlice.discovery.k8s.io',
+  'ResourceClaim.resource.k8s.io',
+];
 /** Annotations about the old object's binding, revisions and UIDs. */
 const OUTDATED =
   /^((pv|volume|volume\.beta)\.kubernetes\.io\/|volume\.troupe\.dev\/undelete$|deployment\.kubernetes\.io\/revision$|kubernetes\.io\/service-account\.uid$|quota\.troupe\.dev\/)/;
@@ -39,7 +51,8 @@ const groupOf = ({ apiVersion }: KubeObject): string | undefined => apiVersion.s
 
 /** Such as `Pod` or `Deployment.apps`. */
 export const typeOf = (object: KubeObject): string => [object.kind, groupOf(object) ?? []].flat().join('.');
-export const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
+/** The name of a Role can have any character. */
+export const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${nameInAdvice(metadata.name)}`;
 export const isCustom = (object: KubeObject): boolean => !/^\w*$|\.k8s\.io$/.test(groupOf(object) ?? '');
 
 export const withoutKeys = (entries: Readonly<Record<string, string>> = {}, keys: RegExp): Record<string, string> =>
@@ -75,13 +88,25 @@ function isRestored(object: KubeObject, all: readonly KubeObject[]): boolean {
 }
 
 /**
+ * Whether the object is created before the quotas, which may be lower than what the namespace used. It makes no pod, and
+ * lets nobody into the namespace. Kinds such as NetworkPolicy, and the policies of service meshes, only restrict.
+ */
+export const isBeforeQuotas = (object: KubeObject): boolean =>
+  [...FIRST, ...PASSIVE, LIMIT_RANGE].includes(typeOf(object)) || object.kind.endsWith('Policy');
+
+/**
  * Pods find their policies and Secrets, and operators find what they had created, so that they generate no new
- * passwords. A quota comes last, because it may be lower than what the namespace used.
+ * passwords. A bare pod gets its share of a quota before a controller's pods can take it.
  */
 function rankOf(object: KubeObject): number {
-  if (FIRST.includes(typeOf(object))) return FIRST.indexOf(typeOf(object)) - FIRST.length;
-  if (object.kind.endsWith('NetworkPolicy')) return 0;
-  return object.kind === 'ResourceQuota' ? 3 : isCustom(object) ? 2 : podSpecOf(object) ? 1 : 0;
+  const type = typeOf(object);
+  if (FIRST.includes(type)) return FIRST.indexOf(type) - FIRST.length;
+  if (PASSIVE.includes(type)) return 0;
+  if (isBeforeQuotas(object)) return 1;
+  if (type === QUOTA) return 2;
+  if (isCustom(object)) return 6;
+  if (type === 'Pod') return 4;
+  return podSpecOf(object) ? 5 : 3;
 }
 
 /** Removes what the cluster had assigned. The UID, owners and field managers stay for `ObjectWriter`. */

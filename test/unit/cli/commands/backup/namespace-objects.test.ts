@@ -1,5 +1,6 @@
 import test from 'ava';
 import { copyObjects, type Remarks } from '../../../../../cli/commands/backup/namespace/copied-objects.js';
+import { mergeNamespaceMetadata } from '../../../../../cli/commands/backup/namespace/namespace-metadata.js';
 import { isContent, nameOf, selectRestored } from '../../../../../cli/commands/backup/namespace/restored-objects.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { anObject, aPod, mounting, ownedBy } from './backed-up-objects.js';
@@ -42,10 +43,10 @@ test('finished work, requests and derived objects are not restored, and workload
   ]);
   t.is(
     restored.map(nameOf).join(' '),
-    'Namespace/shop Secret/password Service/web Endpoints/manual Deployment/web Job/waiting Database/db ResourceQuota/quota',
+    'Namespace/shop Secret/password Service/web Endpoints/manual ResourceQuota/quota Deployment/web Job/waiting Database/db',
   );
   t.deepEqual(asSent(restored[2]!['spec']), { selector: {} });
-  t.deepEqual(asSent(restored[5]!['spec']), { template: { ...template, metadata: { labels: { app: 'a' } } } });
+  t.deepEqual(asSent(restored[6]!['spec']), { template: { ...template, metadata: { labels: { app: 'a' } } } });
 });
 
 test('what a new namespace `default` has is no content', (t) => {
@@ -98,4 +99,34 @@ test('references to the original are rewritten, or need consent', (t) => {
     risks.map((line) => line.split(' ')[0]),
     ['Secret/url', 'Bucket/uploads'],
   );
+});
+
+test('what restricts a namespace precedes whatever makes pods or lets users in', (t) => {
+  const restored = selectRestored([
+    anObject('helm.troupe.dev/v1 HelmChart', 'chart'),
+    anObject('batch/v1 Job', 'job', { spec: { template } }),
+    aPod('bare', []),
+    anObject('gateway.networking.k8s.io/v1 Gateway', 'gateway'),
+    anObject('rbac.authorization.k8s.io/v1 RoleBinding', 'team'),
+    anObject('ResourceQuota', 'quota'),
+    anObject('LimitRange', 'limits'),
+    anObject('networking.k8s.io/v1 NetworkPolicy', 'deny'),
+    anObject('example.com/v1 AuthorizationPolicy', 'mesh'),
+    anObject('PersistentVolumeClaim', 'data', { spec: {} }),
+    anObject('Namespace', 'shop'),
+  ]);
+  t.is(
+    restored.map(({ metadata }) => metadata.name).join(' '),
+    'shop data limits deny mesh quota gateway team bare job chart',
+  );
+});
+
+test('an existing namespace keeps its labels, and gets the stricter Pod Security level with its version', (t) => {
+  const ENFORCE = 'pod-security.kubernetes.io/enforce';
+  const pinned = { labels: { [ENFORCE]: 'baseline', [`${ENFORCE}-version`]: 'v1.20', pool: 'a' } };
+  const strict = { labels: { [ENFORCE]: 'restricted', pool: 'b' } };
+  const level = { [ENFORCE]: 'restricted', [`${ENFORCE}-version`]: null };
+  t.deepEqual(mergeNamespaceMetadata(pinned, strict), { labels: { ...level, pool: 'a' }, annotations: {} });
+  t.deepEqual(mergeNamespaceMetadata(strict, pinned), { labels: { ...level, pool: 'b' }, annotations: {} });
+  t.like(mergeNamespaceMetadata({}, pinned), pinned);
 });

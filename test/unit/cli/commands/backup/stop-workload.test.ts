@@ -26,7 +26,7 @@ async function restoreOnAnotherNode(drafts: KubeObject[], stack?: string) {
   const remarks = { notes: [], risks: [] as string[] };
   await hostPaths.plan(items as unknown as BackupItem[], false, remarks);
   hostPaths.stopWorkloads(drafts, remarks);
-  return { risks: remarks.risks.join('\n'), lines: (await hostPaths.restore()).join('\n') };
+  return { risks: remarks.risks.join('\n'), lines: (await hostPaths.restore([])).join('\n') };
 }
 
 test("a stack whose bind mounts are on another node is restored stopped, and keeps its replicas' count", async (t) => {
