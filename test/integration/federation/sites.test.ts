@@ -175,6 +175,37 @@ test("the namespace's Pod Security level and quota apply to the copies", async (
   t.deepEqual(await podsOf('agent'), []);
 });
 
+test("a policy's exemption for controllers does not cover an override", async (t) => {
+  const admission = objectOf('admissionregistration.k8s.io/v1');
+  const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['*'], resources: ['configmaps'] }];
+  const expression = "request.userInfo.username.startsWith('system:') || !has(object.data.debug)";
+  await kubectl.apply(
+    admission('ValidatingAdmissionPolicy', 'no-debug', {
+      matchConstraints: { resourceRules, objectSelector: { matchLabels: { guarded: 'true' } } },
+      validations: [{ expression }],
+    }),
+    admission('ValidatingAdmissionPolicyBinding', 'no-debug', { policyName: 'no-debug', validationActions: ['Deny'] }),
+  );
+  const metadata = { name: 'guarded', labels: { guarded: 'true' } };
+  const guarded = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { a: 'b' } };
+  const input = JSON.stringify({ ...guarded, data: { debug: 'on' } });
+  await until(
+    () => kubectl.run('create --dry-run=server -f - --as ann --as-group system:masters', { input }),
+    ({ stderr }) => stderr.includes('no-debug'),
+  );
+  const { spec } = await kubectl.get('placement default');
+  const target = { kind: 'ConfigMap', name: 'guarded' };
+  const override = { sites: inSite('a'), target, patch: { data: { debug: 'on' } } };
+  await kubectl.apply(guarded, placement({ ...spec, overrides: [...overrides, override] }));
+  await until(
+    () => kubectl.ok('get placement default -o jsonpath={.status.pending[*].reason}'),
+    (reasons) => reasons.includes('InvalidOverride'),
+  );
+  t.regex(await kubectl.fails('get configmap guarded--a'), /not found/);
+  await kubectl.ok('delete validatingadmissionpolicybinding/no-debug configmap/guarded');
+  await kubectl.apply(placement(spec));
+});
+
 test('a Placement is rejected if it has settings that do not apply to sites', async (t) => {
   const rejection = (object: object, session = kubectl) =>
     session.fails('apply -f -', { input: JSON.stringify(object) });

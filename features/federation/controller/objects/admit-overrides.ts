@@ -4,6 +4,7 @@
  */
 import type { Originator, ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { StatusError } from '../../../../schemas/errors.js';
+import type { Manifest } from '../../../../schemas/federation/work.js';
 import { cloneJson } from '../../../../schemas/meta/clone.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Labels } from '../../../../schemas/meta/label-selector.js';
@@ -24,12 +25,21 @@ interface Placed {
   readonly works: ReadonlyMap<string, WorkItem>;
 }
 
+/** Returns why a version with overrides may not be delivered, or throws that as StatusError. `base` has no overrides. */
+export type FindRefusal = (
+  source: Source,
+  base: Manifest,
+  variant: Manifest,
+  client: ResourceClient,
+) => Promise<string | undefined>;
+
 /** Afterwards, `renderer` returns an error for each refused version. Returns the time until the next attempt. */
 export async function admitOverrides(
   renderer: Renderer,
   { source, scope, works }: Placed,
   client: ResourceClient,
   nowMs: number,
+  findRefusal: FindRefusal = findMemberRefusal,
 ): Promise<number> {
   const { version, verdicts } = renderer;
   if (version.overrides.length === 0) return Infinity;
@@ -44,36 +54,40 @@ export async function admitOverrides(
   }
   const due = [...variants].filter((variant) => (verdicts.get(variant)?.untilMs ?? nowMs) <= nowMs);
   await inBatches(due, async (variant) => {
-    const error = await findRefusal(source, version.manifest, variant, client.as(AUTHOR));
+    const error = await findRefusal(source, version.manifest, variant.manifest, client.as(AUTHOR)).catch(
+      messageOfRefusal,
+    );
     verdicts.set(variant, { error, untilMs: error === undefined ? Infinity : nowMs + RETRY_MS });
   });
   return [...variants].some((variant) => verdicts.get(variant)!.error !== undefined) ? RETRY_MS : Infinity;
 }
 
+function messageOfRefusal(error: unknown): string {
+  if (error instanceof StatusError) return error.message;
+  throw error;
+}
+
 /** The request is a creation, because an override may set immutable fields. */
-async function findRefusal(
+export function creationOf(
   { kind, key, object: { metadata } }: Source,
-  base: object,
-  { manifest }: Rendered,
-  client: ResourceClient,
-): Promise<string | undefined> {
+  manifest: Manifest,
+): Parameters<ResourceClient['admit']>[0] & { readonly object: KubeObject } {
   const { uid, creationTimestamp } = metadata;
   const object = cloneJson({ ...manifest, metadata: { ...manifest.metadata, uid, creationTimestamp } }) as KubeObject;
-  const write = { definition: kind, key, operation: 'CREATE', subresource: '', dryRun: true } as const;
-  try {
-    kind.applyDefaults(object);
-    const mutated = await client.admit({ ...write, object: cloneJson(object) });
-    if (deepEqual(mutated, object)) return undefined;
-    // Members get the version without mutations, which may differ from one request to the next.
-    const path = findMutatedOverride(base, object, mutated, '');
-    if (path !== undefined) return `the hub's mutating admission changes ${path}: put its result into the override`;
-    await client.admit({ ...write, object, isFinal: true });
-    return undefined;
-  } catch (error) {
-    if (error instanceof StatusError) return error.message;
-    throw error;
-  }
+  kind.applyDefaults(object);
+  return { definition: kind, key, operation: 'CREATE', subresource: '', dryRun: true, object };
 }
+
+const findMemberRefusal: FindRefusal = async (source, base, variant, client) => {
+  const { object, ...write } = creationOf(source, variant);
+  const mutated = await client.admit({ ...write, object: cloneJson(object) });
+  if (deepEqual(mutated, object)) return undefined;
+  // Members get the version without mutations, which may differ from one request to the next.
+  const path = findMutatedOverride(base, object, mutated, '');
+  if (path !== undefined) return `the hub's mutating admission changes ${path}: put its result into the override`;
+  await client.admit({ ...write, object, isFinal: true });
+  return undefined;
+};
 
 const hasFields = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
 

@@ -18,6 +18,7 @@ import { reportWorkload } from '../report-workload.js';
 import { conditionIn } from '../status/member-progress.js';
 import { writeStatus } from '../status/write-status.js';
 import { rolloutStepOf, targetsOf } from '../workload-targets.js';
+import { admitSiteOverrides } from './admit-site-overrides.js';
 import { cronJobStatusOf, jobStatusOf } from './batch-status.js';
 import { asWorks, type CopyState, namesInSite, isDeselected, isRemovable, writeCopies } from './copy-plan.js';
 import type { CopyTarget } from './copy-writer.js';
@@ -43,6 +44,8 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const policy = source.type === 'jobs.batch' ? undefined : placement?.spec.rollout;
   const allocation = allocationOf(views, source);
   const approved = policy && approvedOf(state, allocation?.spec);
+  if (approved?.version.overrides.length)
+    memory.recheckAfter(await admitSiteOverrides(approved, state, client, clock.monotonic()));
   const recorded = allocation?.spec.failures ?? [];
   // A rejected dry run counts only if the site has already halted the rollout with this revision. The real write is then
   // retried when the site returns.

@@ -20,6 +20,7 @@ import { ObjectReporter } from '../status/object-reporter.js';
 import { PlacementReports } from '../status/placement-reports.js';
 import { ReleaseChecks } from '../status/release-checks.js';
 import { writeStatus } from '../status/write-status.js';
+import { admitSiteOverrides } from './admit-site-overrides.js';
 import { copyDependency } from './copy-dependency.js';
 import { asWorks, type CopyState, removeCopies, withinNodeSelector } from './copy-plan.js';
 import { type Copy, hasCopies, isOriginal } from './copy-view.js';
@@ -95,9 +96,14 @@ export class SitePlacer {
     const state = this.#stateOf({ ...address, id, kind, object: stored.object, manifest });
     const { clock } = this.context;
     try {
+      const hasOverrides = state.scope.overrides.length > 0;
+      const retryMs = hasOverrides
+        ? await admitSiteOverrides(state.renderer, state, client, clock.monotonic())
+        : Infinity;
       const result = await (COPIED_WORKLOAD_TYPES.includes(type) ? copyWorkload : copyDependency)(state, client, clock);
       this.#reporter.report(asWorks(state), result);
-      return (result.recheckMs ?? Infinity) < Infinity ? again(result.recheckMs!) : done;
+      const recheckMs = Math.min(result.recheckMs ?? Infinity, retryMs);
+      return recheckMs < Infinity ? again(recheckMs) : done;
     } catch (error) {
       if (isNamespaceTerminating(error)) return again(1_000);
       const problems = [{ reason: 'ReconcileFailed', message: quote(messageOf(error)) }];
