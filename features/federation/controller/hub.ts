@@ -18,6 +18,7 @@ import { DependencyReconciler } from './dependency-reconciler.js';
 import type { FederationDependencies } from './federation-controller.js';
 import { HubViews } from './hub-views.js';
 import { LastingErrors } from './lasting-errors.js';
+import { findUnrestricted, RESTRICTION_CHECK_MS, restrictionsOf, selectSent } from './namespace-restrictions.js';
 import type { ObjectState } from './object-plan.js';
 import { admitOverrides } from './objects/admit-overrides.js';
 import { addressOf, idOf } from './objects/object-id.js';
@@ -113,6 +114,8 @@ export class Hub {
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
     this.#releases.begin(id);
     const source = await this.#sources.read(id, client);
+    const candidates = source ? restrictionsOf(source, this.#views) : [];
+    const restrictions = candidates.length > 0 ? await selectSent(candidates, this.#sources, client) : [];
     await this.#forgetDeparted(id, client);
     const allWorks = this.#views.by('works', 'source', id).filter(({ member }) => this.#views.member(member));
     if (!source || (namespace && !(await this.#isFederated(namespace)))) return this.#retire(id, allWorks, client);
@@ -131,7 +134,15 @@ export class Hub {
     const namespaceUid = namespace ? this.#views.get('namespaces', namespace)?.metadata.uid : undefined;
     const hubUid = this.#views.get('namespaces', 'kube-system')?.metadata.uid;
     const renderer = this.#rendererOf(source, scope);
-    const state: ObjectState = { source: { ...source, namespaceUid, hubUid }, scope, renderer, works, allWorks };
+    const unrestricted = findUnrestricted(scope.members.keys(), restrictions, this.#views);
+    const state: ObjectState = {
+      source: { ...source, namespaceUid, hubUid },
+      scope,
+      renderer,
+      works,
+      allWorks,
+      unrestricted,
+    };
     this.#sizes.set(id, allWorks.length);
     this.#running.add(id);
     try {
@@ -143,6 +154,7 @@ export class Hub {
       const recheckMs = Math.min(
         result.recheckMs ?? Infinity,
         retryMs,
+        unrestricted.size > 0 ? RESTRICTION_CHECK_MS : Infinity,
         source.isRetained ? RETENTION_CHECK_MS : Infinity,
       );
       return recheckMs < Infinity ? again(recheckMs) : done;

@@ -17,6 +17,8 @@ export interface ObjectState {
   readonly works: ReadonlyMap<string, WorkItem>;
   /** All Works of this name in current members, including tombstones and those of an earlier object. */
   readonly allWorks: readonly WorkItem[];
+  /** The members that lack a Work for one of the namespace's restrictions, and so get no new one for this object. */
+  readonly unrestricted?: ReadonlySet<string>;
 }
 
 export interface ObjectResult {
@@ -44,7 +46,7 @@ export const isAcceptedBy = ({ renderer, works }: ObjectState, members: readonly
 
 /** A Work without a target is removed unless `isKept`. That of an earlier object is removed before its successor's. */
 export function workWritesOf(
-  { source, allWorks }: ObjectState,
+  { source, allWorks, unrestricted }: ObjectState,
   targets: ReadonlyMap<string, Target>,
   isKept: (work: WorkItem) => boolean,
 ): WorkWrite[] {
@@ -58,6 +60,7 @@ export function workWritesOf(
   });
   const updates = Array.from(targets, ([member, target]) => {
     const work = existing.get(member);
+    if ((!work || work.isTombstone) && unrestricted?.has(member)) return undefined;
     return work && !isOwn(work) ? undefined : targetWrite(source, member, target, work);
   });
   return [...removals, ...updates].filter((write) => write !== undefined);

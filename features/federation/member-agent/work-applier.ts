@@ -8,6 +8,7 @@ import { backOffMs } from '../../../schemas/back-off.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { withRetainedClaims } from '../../../schemas/federation/claim-retention.js';
 import { AGENT_NAMESPACE } from '../../../schemas/federation/membership.js';
+import { RESTRICTING_KINDS } from '../../../schemas/federation/restrictions.js';
 import {
   HUB_JOB_ANNOTATION,
   type Manifest,
@@ -24,6 +25,7 @@ import { findEscalation, isRoleBinding } from './find-escalation.js';
 import { ManagedObject, type ObjectOutcome, ownerOf } from './managed-object.js';
 import type { MemberApi } from './member-api.js';
 import { NamespaceOrigins } from './namespace-origins.js';
+import { NamespaceRestrictions } from './namespace-restrictions.js';
 import { ObjectWatches } from './object-watches.js';
 import type { StatusReporter } from './status-reporter.js';
 import { awaitsSweep, isSweep, sweepNamespace } from './sweep-namespace.js';
@@ -36,7 +38,13 @@ const RETRY_MAX_MS = 30_000;
 /** How often an object is read if its kind cannot be watched. */
 const POLL_MS = 10_000;
 /** Other objects wait for these, so applying one retries the Works that have failed. */
-const PREREQUISITES: ReadonlySet<string> = new Set(['Namespace', 'CustomResourceDefinition', 'Role', 'ClusterRole']);
+const PREREQUISITES: ReadonlySet<string> = new Set([
+  'Namespace',
+  'CustomResourceDefinition',
+  'Role',
+  'ClusterRole',
+  ...RESTRICTING_KINDS.keys(),
+]);
 
 export interface WorkApplierDependencies {
   readonly api: MemberApi;
@@ -88,6 +96,7 @@ export class WorkApplier {
   readonly #queue: WorkQueue;
   readonly #watches: ObjectWatches;
   readonly #origins: NamespaceOrigins;
+  readonly #restrictions: NamespaceRestrictions;
 
   constructor(
     saved: readonly SavedWork[],
@@ -96,6 +105,8 @@ export class WorkApplier {
     this.#queue = new WorkQueue(deps.clock, deps.turn, CONCURRENCY, (name) => this.#run(name));
     this.#watches = new ObjectWatches(deps.api, deps.signal, (name, object) => this.#handleObject(name, object));
     this.#origins = new NamespaceOrigins(deps);
+    this.#restrictions = new NamespaceRestrictions(deps.api);
+    for (const { name, text } of saved) this.#restrictions.note(name, text);
     for (const work of saved) this.#states.set(work.name, { saved: work, objects: new Map(), failures: 0 });
     this.#unvisited = new Set(this.#states.keys());
     deps.signal.addEventListener('abort', () => this.#queue.stop());
@@ -107,6 +118,7 @@ export class WorkApplier {
   }
 
   reconcile(name: string): void {
+    this.#restrictions.note(name, this.deps.accepted(name)?.text);
     this.#queue.add(name);
   }
 
@@ -221,6 +233,9 @@ export class WorkApplier {
     if (spec.runOnce && (hasFinished || state.saved?.ran) && (!found || found.metadata.deletionTimestamp)) return {};
     const isOtherJob = jobUid && (found?.metadata.annotations?.[HUB_JOB_ANNOTATION] ?? jobUid) !== jobUid;
     if (isOtherJob && !hasFinished && !spec.adopt && !state.continuesJob) return this.#meetOtherJob(name, found!);
+    const obstacle = found ? undefined : await this.#restrictions.findObstacle(manifest);
+    signal.throwIfAborted();
+    if (obstacle) return { error: obstacle };
     const marked = jobUid ? withJobUid(manifest, jobUid) : this.#origins.mark(manifest, item);
     const spared = this.deps.mustKeepClaims(name) ? withRetainedClaims(marked) : marked;
     return managed.apply(spared, found, spec, state.saved!.digest);

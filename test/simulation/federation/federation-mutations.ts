@@ -221,6 +221,13 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'true',
   ],
   ['overlapping pod addresses are imported', `${SERVICES}import-endpoints.js`, 'if (isOverlapping)', 'if (false)'],
+  ['a workload is sent before its quota', `${HUB}object-plan.js`, 'unrestricted?.has(member)', 'false'],
+  [
+    'a workload is created before its quota is in force',
+    'features/federation/member-agent/work-applier.js',
+    'if (obstacle)',
+    'if (false)',
+  ],
 ];
 
 export const federationMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({

@@ -37,6 +37,8 @@ export const KINDS = {
   Service: ['v1', 'services'],
   PersistentVolumeClaim: ['v1', 'persistentvolumeclaims'],
   HorizontalPodAutoscaler: ['autoscaling/v2', 'horizontalpodautoscalers.autoscaling'],
+  ResourceQuota: ['v1', 'resourcequotas'],
+  NetworkPolicy: ['networking.k8s.io/v1', 'networkpolicies.networking.k8s.io'],
   Pool: ['example.com/v1', 'pools.example.com'],
   Placement: ['troupe.dev/v1', 'placements.troupe.dev'],
 } as const;

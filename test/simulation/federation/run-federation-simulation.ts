@@ -14,6 +14,7 @@ import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
 import { rejoinCases } from './rejoin-cases.js';
 import { restoreCases } from './restore-cases.js';
+import { restrictionCases } from './restriction-cases.js';
 import { ruleCases } from './rule-cases.js';
 import { serviceCases } from './service-cases.js';
 import { type Case, trapCases } from './trap-cases.js';
@@ -31,6 +32,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...duplicateCases,
   ...dependencyCases,
   ...rejoinCases,
+  ...restrictionCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */
