@@ -12,7 +12,7 @@ const podSpec = (mount: object = {}): object => ({
   volumes: [{ name: 'data', hostPath: { path: '/srv/' } }],
 });
 const anObject = (kind: string, spec: object): KubeObject =>
-  ({ apiVersion: 'v1', kind, metadata: { namespace: 'team', name: 'db', uid: 'uid' }, spec }) as KubeObject;
+  ({ apiVersion: 'v1', kind, metadata: { namespace: 'team', name: 'db', uid: 'uid' }, spec }) as unknown as KubeObject;
 const aDeployment = (spec = podSpec()): KubeObject => anObject('Deployment', { template: { spec } });
 const changing = (change: object) => async (pod: KubeObject) => ({ ...pod, spec: { ...pod['spec'], ...change } });
 const mountOf = ({ spec }: KubeObject): { readOnly?: boolean; subPath?: string } => spec.containers[0].volumeMounts[0];

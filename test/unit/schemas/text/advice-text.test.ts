@@ -69,7 +69,7 @@ test('in a terminal, a problem shows its own commands whole, and no other', asyn
 });
 
 test('a quoted word has nothing that a page or a terminal would change, and a shell reads the text from it', async (t) => {
-  const texts = await fc.sample(usersText, 500);
+  const texts = await fc.sample(usersText, { numRuns: 500 });
   for (const text of texts) t.notRegex(shellWord(text), /[`\p{Cc}]| {2}/u);
   const read = (shell: string, all: readonly string[]) =>
     execFileSync(shell, ['-c', `printf '%s\\0' ${all.map(shellWord).join(' ')}`], { encoding: 'utf8' }).split('\0');
