@@ -3,7 +3,8 @@
  * dynamically where YAML is rare. Importing the package itself dynamically does not work: in the bundle, it then has no
  * named exports.
  */
-import { Document, visit } from 'yaml';
+import { Document, type ScalarTag, type Tags } from 'yaml';
+import { plainValue } from '../encoding/yaml/plain-value.js';
 import { ExactNumber } from '../json/exact-number.js';
 import { printableText } from '../text/printable.js';
 
@@ -11,23 +12,46 @@ import { printableText } from '../text/printable.js';
 const withDigits = (_key: unknown, value: unknown): unknown =>
   value instanceof ExactNumber ? BigInt(value.digits) : value;
 
-/** Strings that Go would read as numbers, but that the package would not quote. */
-const NUMBER_OF_GO = /^[-+]?0[box]/i;
+/** Go reads more of these as numbers than the package quotes, such as `0b-1`. */
+const NUMBER_WITH_BASE = /^[-+]?0[box]/i;
 
-/** In a block, Go would take a leading tab, or a text of only spaces, for indentation. */
-const LIKE_INDENTATION = /^[ \n]*\t|^[ \n]+$/;
+/** In a block, Go would take a leading tab, or a text of only spaces, for indentation. A last blank line is lost. */
+const UNFIT_FOR_BLOCK = /^[ \n]*\t|^[ \n]+$|\n[ \t]+$/;
 
-const needsQuotes = (text: string): boolean =>
-  NUMBER_OF_GO.test(text) || LIKE_INDENTATION.test(text) || printableText(text) !== text;
+/** Go skips a byte order mark at the start of a line, and rejects the other two. */
+const NOT_CHARACTERS = /[\ufeff\ufffe\uffff]/g;
+
+const MERGE_KEY = '<<';
 
 /** Escapes unprintable characters. YAML 1.1 forbids some of them, and reads others as line breaks. */
+const withEscapes = (text: string): string =>
+  printableText(text).replace(NOT_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16)}`);
+
+function needsQuotes(text: string): boolean {
+  if (text === MERGE_KEY || NUMBER_WITH_BASE.test(text) || plainValue(text).type !== 'str') return true;
+  return UNFIT_FOR_BLOCK.test(text) || withEscapes(text) !== text || !text.isWellFormed();
+}
+
+/** On one line, as JSON has it. The package folds a long quoted text, and then corrupts a line of one space. */
+const quoted = (text: string): string => withEscapes(JSON.stringify(text));
+
+const quotedString: ScalarTag = {
+  tag: 'tag:yaml.org,2002:str',
+  default: true,
+  identify: (value) => typeof value === 'string' && needsQuotes(value),
+  resolve: (text) => text,
+  stringify: ({ value }) => quoted(value as string),
+};
+
+/** The package would write any `<<` as a merge key. */
+const customTags = (tags: Tags): Tags => [
+  quotedString,
+  ...tags.filter((tag) => typeof tag === 'string' || tag.tag !== 'tag:yaml.org,2002:merge'),
+];
+
 export function yamlText(value: unknown): string {
-  const document = new Document(value, withDigits, { schema: 'yaml-1.1', aliasDuplicateObjects: false });
-  visit(document, {
-    Scalar(_key, node) {
-      if (typeof node.value !== 'string') return;
-      if (needsQuotes(node.value)) node.type = 'QUOTE_DOUBLE';
-    },
-  });
-  return printableText(document.toString({ lineWidth: 0 }));
+  // The package does not indent a block that is the whole document, which Go requires.
+  if (typeof value === 'string' && /\n|^(?:%|---|\.\.\.)/.test(value)) return `${quoted(value)}\n`;
+  const options = { schema: 'yaml-1.1', customTags, merge: false, aliasDuplicateObjects: false };
+  return new Document(value, withDigits, options).toString({ lineWidth: 0 });
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
-import { stringify } from 'yaml';
+import { yamlText } from '../../../schemas/openapi/yaml-text.js';
 import { statePath, writeState } from '../../../features/backups/cluster/local-cluster.js';
 import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
 import { DIRECTORY_PLACEHOLDER } from '../../../fleet/settings/process-settings.js';
@@ -62,7 +62,7 @@ export function restoreSettings(
   // The backup's settings replace those of the directory, and a later start needs no file to keep them.
   const settings = settingsAmong(restored, restored);
   if (start) saveLastStart(data, { cwd: data, args: toArguments(restored), typed: {}, settings });
-  writeState({ data }, CONFIG, stringify({ ...config, ...(api && { api }), runtime }));
+  writeState({ data }, CONFIG, yamlText({ ...config, ...(api && { api }), runtime }));
   return dropped;
 }
 
