@@ -116,7 +116,9 @@ export function changeTo(
     isScale ? undefined : definition.custom,
     message,
   );
-  const { resourceVersion } = patched.metadata ?? {};
+  const { uid, resourceVersion } = patched.metadata ?? {};
+  // Only the replicas of a Scale are validated and stored, so another UID would go unnoticed.
+  if (isScale && uid && uid !== previous.metadata.uid) throw checkPreconditions({ uid }, previous.metadata, about);
   if (resourceVersion && resourceVersion !== previous.metadata.resourceVersion) {
     throw checkPreconditions({ resourceVersion }, { ...previous.metadata, uid: '' }, about);
   }

@@ -25,12 +25,13 @@ test('an apply to an existing object may omit its name', async (t) => {
   t.is(other.body.message, 'the name of the object (x) does not match the name on the URL (web)');
 });
 
-test('a scale patch requires valid replicas, and a matching resourceVersion and name', async (t) => {
+test('a scale patch requires valid replicas, and a matching UID, resourceVersion and name', async (t) => {
   const api = await withWeb(t);
   const scaled = (replicas: unknown, metadata = {}) =>
     api.request('PATCH', `${WEB}/scale`, { metadata, spec: { replicas } }, MERGE);
   for (const replicas of ['3', 'abc', 2.5, -1]) t.is((await scaled(replicas)).status, 422, String(replicas));
   t.is((await scaled(5, { resourceVersion: '1' })).status, 409);
+  t.is((await scaled(5, { uid: 'other' })).status, 409);
   t.is((await scaled(5, { name: 'other' })).status, 400);
   t.is((await api.ok('GET', WEB)).spec.replicas, 3);
   const { resourceVersion } = (await api.ok('GET', WEB)).metadata;
