@@ -71,7 +71,11 @@ async function findScope(call: QueryCall, isNamespaced: boolean): Promise<Decide
       namespaces.push(namespace);
   const forbidden = named.filter((name) => !namespaces.includes(name));
   const scope = { namespaces, ...(forbidden.length > 0 && { forbidden }) };
-  if (namespaces.length === 0) return { ...first, scope };
+  if (namespaces.length === 0) {
+    // Kubernetes' message alone would suggest that a permission at the cluster scope is needed.
+    const reason = named.length === 0 ? 'it is not allowed in any single namespace either' : first.decision.reason;
+    return { ...first, decision: { ...first.decision, reason }, scope };
+  }
   const more = namespaces.length > 20 ? ` and ${namespaces.length - 20} more` : '';
   const reason = `allowed in the namespaces ${namespaces.slice(0, 20).join(', ')}${more}`;
   return { attributes, decision: { allowed: true, reason }, scope };

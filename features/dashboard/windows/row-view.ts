@@ -15,6 +15,8 @@ export interface ViewQuery {
   readonly namespaces: readonly string[] | undefined;
   readonly selection: Selection;
   readonly search: string;
+  /** Keeps only the objects with these UIDs. */
+  readonly uids?: readonly string[] | undefined;
   readonly statuses: readonly string[];
   readonly sortBy: string;
 }
@@ -26,8 +28,8 @@ export interface ViewContent {
 
 /** Returns the query of the view to build from, or undefined if `query` needs none. */
 export function baseQueryOf(query: ViewQuery): ViewQuery | undefined {
-  const isBase = query.search === '' && query.statuses.length === 0 && query.sortBy === '';
-  return isBase ? undefined : { ...query, search: '', statuses: [], sortBy: '' };
+  const isBase = query.search === '' && !query.uids && query.statuses.length === 0 && query.sortBy === '';
+  return isBase ? undefined : { ...query, search: '', uids: undefined, statuses: [], sortBy: '' };
 }
 
 /** With more changes than this and an eighth of the rows, sorting again is faster than inserting them. */
@@ -46,6 +48,7 @@ export class RowView {
   readonly #closed = new AbortController();
   readonly #namespaces: ReadonlySet<string | undefined> | undefined;
   readonly #matchesSearch: (row: Row) => boolean;
+  readonly #uids: ReadonlySet<string | undefined> | undefined;
   readonly #sortValue: ((row: Row) => SortValue) | undefined;
   #resolvePreview: ((entries: readonly CacheEntry[]) => void) | undefined;
   /** Before the status filter. */
@@ -64,6 +67,7 @@ export class RowView {
   ) {
     this.#namespaces = query.namespaces && new Set(query.namespaces);
     this.#matchesSearch = compileSearch(query.search);
+    this.#uids = query.uids && new Set(query.uids);
     this.#sortValue = sortValueFor(index.definition.columns, query.sortBy);
     this.preview = new Promise((resolve) => (this.#resolvePreview = resolve));
     this.size = query.namespaces ? this.#lists().reduce((sum, list) => sum + list.length, 0) : index.cache.size;
@@ -102,6 +106,9 @@ export class RowView {
     for (const listener of this.listeners) listener();
   };
 
+  readonly #matches = (row: Row): boolean =>
+    (this.#uids?.has(this.index.cache.get(row.key)?.uid) ?? true) && this.#matchesSearch(row);
+
   /** The lists are in key order, and so is their concatenation. */
   #lists(): (readonly CacheEntry[])[] {
     const prefixes = this.query.namespaces?.map((namespace) => `${namespace}/`).sort();
@@ -119,8 +126,8 @@ export class RowView {
   }
 
   *#build(baseRows: readonly Row[] | undefined): Sliced<readonly Row[]> {
-    const { selection, search } = this.query;
-    if (baseRows) return yield* this.#sort(search ? yield* filterInSlices(baseRows, this.#matchesSearch) : baseRows);
+    const { selection, search, uids } = this.query;
+    if (baseRows) return yield* this.#sort(search || uids ? yield* filterInSlices(baseRows, this.#matches) : baseRows);
     const entries: CacheEntry[][] = [];
     for (const list of this.#lists())
       entries.push(yield* filterInSlices(list, (entry) => !selection.hasSelectors || selection.matches(entry)));
@@ -148,7 +155,7 @@ export class RowView {
       const entry = index.cache.get(key);
       const indexed = index.size;
       const row = entry && (!query.selection.hasSelectors || query.selection.matches(entry)) && index.rowOf(entry);
-      if (row && this.#matchesSearch(row)) rows.push(row);
+      if (row && this.#matches(row)) rows.push(row);
       const wasParsed = index.size > indexed;
       if (wasParsed || i % 256 === 255) yield;
     }

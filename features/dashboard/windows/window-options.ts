@@ -16,10 +16,12 @@ export interface WindowOptions {
 }
 
 const PARAMETERS =
-  'group version resource namespace namespaces labelSelector fieldSelector search status sortBy order offset limit';
+  'group version resource namespace namespaces labelSelector fieldSelector search status uids sortBy order offset limit';
 /** kubectl adds `timeout`, which is its own limit. */
 const COMMON_PARAMETERS = ['watch', 'timeout'];
 const REPEATABLE = ['status', 'label'];
+/** These are limited by the number of their items. */
+const LISTS = ['namespaces', 'uids'];
 /** Each word and each status is compared with every row. */
 const TERMS_MAX = 16;
 const TEXT_LENGTH_MAX = 4_096;
@@ -33,9 +35,16 @@ export function checkParameters(query: Query, own: readonly string[]): void {
       throw new BadRequestError(`unknown parameter ${JSON.stringify(name)}: use ${[...own, 'watch'].join(', ')}`);
     if (values.length > countMax)
       throw new BadRequestError(`${name} can be given at most ${countMax === 1 ? 'once' : `${countMax} times`}`);
-    if (name !== 'namespaces' && values.some(({ length }) => length > TEXT_LENGTH_MAX))
+    if (!LISTS.includes(name) && values.some(({ length }) => length > TEXT_LENGTH_MAX))
       throw new BadRequestError(`${name} must be at most ${TEXT_LENGTH_MAX} characters`);
   }
+}
+
+function requestedUids(query: Query): readonly string[] | undefined {
+  if (query.get('uids') === '') return undefined;
+  const uids = query.get('uids').split(',');
+  if (uids.length > WINDOW_ROWS_MAX) throw new BadRequestError(`at most ${WINDOW_ROWS_MAX} UIDs can be named`);
+  return uids;
 }
 
 /** Throws BadRequestError. */
@@ -54,6 +63,6 @@ export function windowOptionsOf(definition: KindDefinition, query: Query): Windo
   const selection = new Selection(definition, { namespace: undefined, labelSelector, fieldSelector });
   const isDefaultOrder = sortValueFor(definition.columns, sortBy) === undefined;
   const statuses = query.all('status').filter((status) => status !== '');
-  const view = { selection, search, statuses, sortBy: isDefaultOrder ? '' : sortBy };
+  const view = { selection, search, uids: requestedUids(query), statuses, sortBy: isDefaultOrder ? '' : sortBy };
   return { view, offset, limit, isDescending: order === 'descending' };
 }

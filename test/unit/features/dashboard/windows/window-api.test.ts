@@ -103,11 +103,24 @@ test('a stream sends only what has changed, at most every 250 ms, and ends at sh
   t.is(sink.ending, 'end');
 });
 
+test('a window of UIDs has only those objects, and loses one that another object replaces', async (t) => {
+  const stage = await WindowStage.start(t);
+  const [web, dns] = (await stage.get(PODS)).body.rows;
+  const path = `${PODS}&uids=${web.uid},${dns.uid}`;
+  t.deepEqual(keysOf((await stage.get(`${path}&search=dns`)).body), ['kube-system/dns']);
+  const { lines } = await stage.watch(path);
+  t.deepEqual(keysOf(lines()[0]), ['default/web', 'kube-system/dns']);
+  await stage.api.ok('DELETE', '/api/v1/namespaces/default/pods/web?gracePeriodSeconds=0');
+  await stage.addPod('default/web');
+  await stage.api.until(() => lines().length === 2);
+  t.like(lines()[1], { total: 1, keys: ['kube-system/dns'] });
+});
+
 test('rows and counts cover only the namespaces in which the user may list', async (t) => {
   const stage = await WindowStage.start(t);
   const denied = await stage.get(PODS, ALICE);
   t.is(denied.status, 403);
-  t.regex(denied.body.message, /cannot list resource "pods"/);
+  t.regex(denied.body.message, /cannot list resource "pods" .*: it is not allowed in any single namespace either$/);
   await stage.grant('shop', 'pods', ['list']);
   const own = { total: 1, counts: [{ count: 1 }], rows: [{ key: 'shop/db' }] };
   t.like((await stage.get(PODS, ALICE)).body, { ...own, scope: { namespaces: ['shop'] } });
@@ -153,6 +166,7 @@ test('invalid parameters are rejected with their cause', async (t) => {
     ['resource=pods&namespace=shop&namespaces=default', 400, /not both/],
     ['resource=pods&labelSelector=%3D%3D', 400, /expected: !, identifier/],
     [`resource=pods&search=${'a+'.repeat(17)}`, 400, /16 words/],
+    [`resource=pods&uids=${'a,'.repeat(200)}a`, 400, /at most 200 UIDs/],
   ];
   for (const [query, code, message] of cases) {
     const { status, body } = await stage.get(`/troupe/v1/window?${query}`);
