@@ -16,6 +16,21 @@ export class ApiError extends Error {
   }
 }
 
+/**
+ * A write that may have been carried out. Either no response arrived, or `failure` answers a repetition, which the first
+ * attempt's success can cause. The code and the reason are those of `failure`.
+ */
+export class UnknownResultError extends ApiError {
+  readonly isResultUnknown = true;
+
+  constructor(failure: ApiError) {
+    const message = `No response arrived, so the change may or may not have been made. ${
+      failure.code === 0 ? 'Check before you try again.' : `The last answer was: ${failure.message}`
+    }`;
+    super({ ...failure.status, message }, failure.auditId);
+  }
+}
+
 export function unreachableError(): ApiError {
   return new ApiError({ code: 0, reason: 'Unreachable', message: 'The server is unreachable.' });
 }

@@ -1,6 +1,6 @@
 /** Requests to the cluster's API. */
 import { parseExactly } from '../../schemas/json/slow-json.js';
-import { errorOfResponse } from './api-error.js';
+import { type ApiError, errorOfResponse, UnknownResultError, unreachableError } from './api-error.js';
 import { fetchWithRetry } from './fetch-with-retry.js';
 import { recoverSession, sessionToken } from './session.js';
 
@@ -11,6 +11,8 @@ export interface RequestOptions {
   /** Defaults to `application/merge-patch+json` for PATCH, and otherwise to `application/json`. */
   readonly contentType?: string;
   readonly accept?: string;
+  /** Set for a review or a dry run, which is then treated like a GET. */
+  readonly changesNothing?: boolean;
   /** Whether it may be sent again after a network error. By default all but POST may, so patches must be idempotent. */
   readonly isRepeatable?: boolean;
   readonly signal?: AbortSignal;
@@ -18,36 +20,45 @@ export interface RequestOptions {
   readonly onWarning?: (text: string) => void;
 }
 
-/** Returns a successful response. Throws ApiError, or the signal's reason. */
-async function requestRaw(path: string, options: RequestOptions = {}): Promise<Response> {
-  const { method = 'GET', body, accept = 'application/json, */*', signal, onWarning } = options;
+/** A proxy or the gateway has given up waiting, while the request may still be carried out. */
+const GAVE_UP_CODES = [502, 504];
+
+function toRequestInit(options: RequestOptions, token: string): RequestInit {
+  const { method = 'GET', body, accept = 'application/json, */*', signal } = options;
+  const headers = { authorization: `Bearer ${token}`, accept };
+  if (body === undefined) return { method, headers, signal };
+  const type = options.contentType ?? (method === 'PATCH' ? 'application/merge-patch+json' : 'application/json');
+  const text = typeof body === 'string' ? body : JSON.stringify(body);
+  return { method, headers: { ...headers, 'content-type': type }, body: text, signal };
+}
+
+/** Throws ApiError, which is an UnknownResultError if a write may have been carried out, or the signal's reason. */
+export async function requestText(path: string, options: RequestOptions = {}): Promise<string> {
+  const { method = 'GET', changesNothing = method === 'GET', signal } = options;
+  const { isRepeatable = changesNothing || method !== 'POST' } = options;
+  const inDoubt = (failure: ApiError): ApiError => (changesNothing ? failure : new UnknownResultError(failure));
+  const failAsLost = (): never => {
+    signal?.throwIfAborted();
+    throw inDoubt(unreachableError());
+  };
   const token = sessionToken();
-  const headers: Record<string, string> = { authorization: `Bearer ${token}`, accept };
-  const init: RequestInit = { method, headers, signal };
-  if (body !== undefined) {
-    headers['content-type'] =
-      options.contentType ?? (method === 'PATCH' ? 'application/merge-patch+json' : 'application/json');
-    init.body = typeof body === 'string' ? body : JSON.stringify(body);
-  }
-  const response = await fetchWithRetry(path, init, options.isRepeatable ?? method !== 'POST');
+  const init = toRequestInit(options, token);
+  const { response, wasRepeated } = await fetchWithRetry(path, init, isRepeatable).catch(failAsLost);
   for (const [, text] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
-    onWarning?.(text!.replace(/\\(.)/g, '$1'));
-  if (response.status === 401 && (await recoverSession(token))) return requestRaw(path, options);
-  if (!response.ok) throw await errorOfResponse(response);
-  return response;
+    options.onWarning?.(text!.replace(/\\(.)/g, '$1'));
+  if (response.status === 401 && (await recoverSession(token))) return requestText(path, options);
+  if (response.ok) return response.text().catch(failAsLost);
+  const failure = await errorOfResponse(response);
+  throw wasRepeated || GAVE_UP_CODES.includes(failure.code) ? inDoubt(failure) : failure;
 }
 
 export async function request<T>(path: string, options?: RequestOptions): Promise<T> {
-  return (await (await requestRaw(path, options)).json()) as T;
+  return JSON.parse(await requestText(path, options)) as T;
 }
 
 /** Keeps the digits of integers above 2^53, as an object that is edited needs. Slow for long responses. */
 export async function requestExactly<T>(path: string, options?: RequestOptions): Promise<T> {
   return parseExactly(await requestText(path, options)) as T;
-}
-
-export async function requestText(path: string, options?: RequestOptions): Promise<string> {
-  return (await requestRaw(path, options)).text();
 }
 
 type QueryValue = string | number | boolean | undefined;

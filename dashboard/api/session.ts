@@ -34,7 +34,8 @@ export const sessionToken = (): string => localStorage.getItem(STORAGE_KEY) ?? '
 /** Calls the listener's own endpoints. Throws ApiError. */
 export async function callListener<T>(method: string, path: string, body?: object): Promise<T> {
   const headers = { authorization: `Bearer ${sessionToken()}`, 'content-type': 'application/json' };
-  const response = await fetchWithRetry(path, { method, headers, ...(body && { body: JSON.stringify(body) }) }, true);
+  const init = { method, headers, ...(body && { body: JSON.stringify(body) }) };
+  const { response } = await fetchWithRetry(path, init, true);
   if (!response.ok) throw await errorOfResponse(response);
   return (await response.json()) as T;
 }
@@ -75,9 +76,16 @@ function activate({ refreshInMs, ...info }: SessionInfo): void {
   else session.set({ phase: 'active', ...info });
 }
 
-/** Ends the session in all tabs, and reloads the page. */
+/** Ends the session on the server and in all tabs. Throws ApiError if the session may still be valid. */
 export async function logOut(): Promise<void> {
-  await callListener('DELETE', dashboardPaths.session).catch(() => undefined);
+  await callListener('DELETE', dashboardPaths.session).catch((error: unknown) => {
+    if (!isUnauthorized(error)) throw error;
+  });
+  forgetSession();
+}
+
+/** Removes the token from this browser, and reloads the page. */
+export function forgetSession(): void {
   localStorage.removeItem(STORAGE_KEY);
   sessionStorage.clear();
   location.assign('/');

@@ -39,7 +39,7 @@ async function findDenial(queries: readonly PermissionQuery[], signal: AbortSign
     const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec };
     const { status } = await request<{ status: { allowed: boolean } }>(REVIEWS, {
       method: 'POST',
-      isRepeatable: true,
+      changesNothing: true,
       body,
       signal,
     });

@@ -35,7 +35,9 @@ function ExpiredDialog(): ReactElement {
     );
   return (
     <Dialog title="Your session has expired" onClose={() => setOpen(false)}>
-      <p className="secondary">Log in again to continue. Your unsaved edits are kept.</p>
+      <p className="secondary">
+        Log in again to continue. To keep your unsaved edits, leave this page open, and log in from a new tab.
+      </p>
       <LoginForm />
     </Dialog>
   );

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Link } from 'wouter';
-import { logOut, useSession } from '../api/session.js';
+import { useSession } from '../api/session.js';
 import { Button, IconButton } from '../ui/button.js';
 import { Segmented } from '../ui/inputs.js';
 import { Logo } from '../ui/logo.js';
@@ -11,6 +11,7 @@ import { themePreference } from '../ui/theme.js';
 import { ConnectionIndicator } from './connection-state.js';
 import { openCreate } from './editor.js';
 import { openHelp, openPalette } from './global-shortcuts.js';
+import { attemptLogOut } from './log-out.js';
 import { NamespacePicker } from './namespace-picker.js';
 
 const THEMES = [
@@ -67,7 +68,7 @@ function UserMenu(): ReactElement {
       <MenuItem icon="help" onClick={openHelp}>
         Keyboard shortcuts
       </MenuItem>
-      <MenuItem icon="logout" onClick={() => void logOut()}>
+      <MenuItem icon="logout" onClick={() => void attemptLogOut()}>
         Log out
       </MenuItem>
     </Menu>

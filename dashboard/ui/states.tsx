@@ -38,32 +38,27 @@ export function Loading({ label = 'Loading' }: { label?: string }): ReactElement
   );
 }
 
-export function Forbidden({
-  verb,
-  resource,
-  namespace,
-}: {
-  verb: string;
-  resource: string;
-  namespace?: string;
-}): ReactElement {
+interface ForbiddenProps {
+  readonly verb: string;
+  readonly resource: string;
+  /** Absent for a cluster-scoped resource, and empty if any namespace would do. */
+  readonly namespaces?: readonly string[];
+}
+
+function describeScope(namespaces: readonly string[] | undefined): string {
+  if (!namespaces) return 'across the cluster';
+  if (namespaces.length === 0) return 'in at least one namespace';
+  return `in ${namespaces.length === 1 ? 'namespace' : 'one of the namespaces'} ${namespaces.join(', ')}`;
+}
+
+export function Forbidden({ verb, resource, namespaces }: ForbiddenProps): ReactElement {
   return (
     <Empty icon="lock" title="Permission needed">
       You need permission to{' '}
       <strong>
         {verb} <Text>{resource}</Text>
       </strong>{' '}
-      {namespace ? (
-        <>
-          in namespace{' '}
-          <strong>
-            <Text>{namespace}</Text>
-          </strong>
-        </>
-      ) : (
-        'across the cluster'
-      )}
-      .
+      <Text>{describeScope(namespaces)}</Text>.
     </Empty>
   );
 }
@@ -135,10 +130,15 @@ export function Notice({ tone = 'neutral', title, action, children }: NoticeProp
   );
 }
 
+/** A title such as "Not saved" would be untrue of a write that may have been carried out. */
+export function titleOfFailure(title: string, error: unknown): string {
+  return error instanceof Error && 'isResultUnknown' in error ? 'The result is unknown' : title;
+}
+
 export function ErrorNotice({ title, error }: { title: string; error: unknown }): ReactElement {
   const { message, auditId } = describeError(error);
   return (
-    <Notice tone="error" title={title}>
+    <Notice tone="error" title={titleOfFailure(title, error)}>
       <Text>{message}</Text>
       {auditId && (
         <p className="small">

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Observable } from '../api/observable.js';
 import { IconButton } from './button.js';
-import { describeError } from './states.js';
+import { describeError, titleOfFailure } from './states.js';
 import { StatusIcon, type Tone } from './status.js';
 import { useStore } from './store.js';
 import { Text } from './text.js';
@@ -22,16 +22,17 @@ function dismiss(id: number): void {
   toasts.set(toasts.get().filter((shown) => shown.id !== id));
 }
 
-/** Reports the result of an action. Errors stay until they are dismissed. */
+/** Reports the result of an action. Errors, and warnings with details, stay until they are dismissed. */
 export function toast(title: string, tone: Tone = 'ok', detail?: string): void {
   const id = ++lastId;
   toasts.set([...toasts.get(), { id, tone, title, detail }].slice(-TOASTS_MAX));
-  if (tone !== 'error') setTimeout(() => dismiss(id), SHOWN_MS);
+  const stays = tone === 'error' || (tone === 'warning' && detail !== undefined);
+  if (!stays) setTimeout(() => dismiss(id), SHOWN_MS);
 }
 
 export function toastError(title: string, error: unknown): void {
   const { message, auditId } = describeError(error);
-  toast(title, 'error', auditId ? `${message} (audit ID ${auditId})` : message);
+  toast(titleOfFailure(title, error), 'error', auditId ? `${message} (audit ID ${auditId})` : message);
 }
 
 export function Toasts(): ReactElement {

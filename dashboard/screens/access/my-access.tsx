@@ -32,7 +32,7 @@ async function review(namespace: string): Promise<Review> {
   const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectRulesReview', spec: { namespace } };
   const { status } = await request<{ status: { resourceRules: readonly Rule[] | null; incomplete: boolean } }>(
     REVIEWS,
-    { method: 'POST', isRepeatable: true, body },
+    { method: 'POST', changesNothing: true, body },
   );
   return { rows: toResourceAccess(status.resourceRules ?? []), isIncomplete: status.incomplete };
 }

@@ -36,7 +36,10 @@ export function ResourceList({ kind, namespaces }: { kind: Kind; namespaces: rea
   const clear = <Button onClick={() => setQueryParams(cleared)}>Clear the filter</Button>;
 
   const renderContent = (): ReactElement => {
-    if (error?.code === 403) return <Forbidden verb="list and watch" resource={kind.type} namespace={namespaces[0]} />;
+    if (error?.code === 403)
+      return (
+        <Forbidden verb="list and watch" resource={kind.type} namespaces={kind.namespaced ? namespaces : undefined} />
+      );
     if (error?.code === 400)
       return (
         <Empty icon="filter" title="The filter is not valid" action={clear}>
