@@ -4,8 +4,9 @@ import { type PermissionQuery, usePermission } from '../data/use-permission.js';
 import { showDialog } from '../shell/dialogs.js';
 import { Button, type ButtonLook } from '../ui/button.js';
 import { visibleText } from '../ui/text.js';
-import { toast, toastError } from '../ui/toast.js';
+import { toast } from '../ui/toast.js';
 import { ConfirmDialog } from './confirm-dialog.js';
+import { reportFailure } from './report-failure.js';
 
 export type Needs = PermissionQuery | readonly PermissionQuery[];
 
@@ -13,7 +14,8 @@ interface ActionButtonProps extends ButtonLook {
   readonly needs: Needs;
   /** The equivalent command, shown in the tooltip and in the confirmation. */
   readonly command?: string;
-  readonly run: () => Promise<unknown> | void;
+  /** `signal` aborts if the user cancels the confirmation's dialog while this runs. */
+  readonly run: (signal: AbortSignal) => Promise<unknown> | void;
   /** Asks first. The dialog's button has this button's text unless `label` is set. */
   readonly confirm?: {
     readonly title: string;
@@ -41,8 +43,8 @@ export function ActionButton(props: ActionButtonProps): ReactElement {
   const { needs, command, run, confirm, done, disabledReason, children, ...look } = props;
   const blocker = useBlocker(needs);
   const [busy, setBusy] = useState(false);
-  const perform = async (): Promise<void> => {
-    await run();
+  const perform = async (signal: AbortSignal): Promise<void> => {
+    await run(signal);
     if (done) toast(done);
   };
   const start = (): void => {
@@ -60,8 +62,8 @@ export function ActionButton(props: ActionButtonProps): ReactElement {
         </ConfirmDialog>
       ));
     setBusy(true);
-    perform()
-      .catch((error: unknown) => toastError('The request failed', error))
+    perform(new AbortController().signal)
+      .catch(reportFailure)
       .finally(() => setBusy(false));
   };
   return (

@@ -1,8 +1,11 @@
-import { type ReactElement, type ReactNode, useId, useState } from 'react';
+import { type ReactElement, type ReactNode, useId, useRef, useState } from 'react';
 import { Button } from '../ui/button.js';
 import { CommandLine } from '../ui/code.js';
 import { Dialog } from '../ui/dialog.js';
 import { ErrorNotice } from '../ui/states.js';
+import { toast } from '../ui/toast.js';
+import { PartlyDoneError } from './change-each.js';
+import { reportFailure } from './report-failure.js';
 
 interface ConfirmDialogProps {
   readonly title: string;
@@ -12,8 +15,11 @@ interface ConfirmDialogProps {
   readonly size?: 'wide';
   readonly disabledReason?: string;
   readonly command?: string;
-  /** The dialog closes if this succeeds, and otherwise shows the error. */
-  readonly run: () => Promise<unknown> | void;
+  /**
+   * The dialog closes if this succeeds, and otherwise shows the error. Cancel aborts `signal`, after which no further
+   * request may be sent. The result is then reported in a toast.
+   */
+  readonly run: (signal: AbortSignal) => Promise<unknown> | void;
   /** The caller replaces the dialog after `run`. */
   readonly keepOpen?: boolean;
   readonly onClose: () => void;
@@ -24,19 +30,28 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactElement {
   const { title, label, danger, size, disabledReason, command, run, keepOpen, onClose, children } = props;
   const form = useId();
   const [{ busy, error }, setState] = useState<{ busy?: boolean; error?: unknown }>({});
+  const running = useRef<AbortController>(undefined);
   const submit = async (): Promise<void> => {
     if (busy || disabledReason) return;
+    const { signal } = (running.current = new AbortController());
     setState({ busy: true });
     try {
-      await run();
-      if (!keepOpen) onClose();
+      await run(signal);
+      if (signal.aborted) toast('Too late to cancel', 'warning', 'The request had been sent, and was carried out.');
+      else if (!keepOpen) onClose();
     } catch (failure) {
-      setState({ error: failure });
+      if (!signal.aborted && !(failure instanceof PartlyDoneError)) return setState({ error: failure });
+      reportFailure(failure);
+      if (!signal.aborted) onClose();
     }
+  };
+  const cancel = (): void => {
+    running.current?.abort();
+    onClose();
   };
   const footer = (
     <>
-      <Button onClick={onClose} data-autofocus={danger || undefined}>
+      <Button onClick={cancel} data-autofocus={danger || undefined}>
         Cancel
       </Button>
       <Button
@@ -52,7 +67,7 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactElement {
     </>
   );
   return (
-    <Dialog title={title} size={size} onClose={onClose} footer={footer}>
+    <Dialog title={title} size={size} onClose={cancel} footer={footer}>
       <form
         id={form}
         className="stack"

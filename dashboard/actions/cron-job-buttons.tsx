@@ -1,19 +1,27 @@
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { manualJobOf } from '../../schemas/workloads/manual-job.js';
-import { request } from '../api/request.js';
-import { resourcePath, resources } from '../data/resource.js';
+import { resources } from '../data/resource.js';
 import type { ButtonLook } from '../ui/button.js';
 import { ActionButton } from './action-button.js';
+import { changeEach } from './change-each.js';
+import { patchSpec, readObject } from './change-object.js';
 import { createOnce } from './create-once.js';
 import { kubectl } from './kubectl.js';
-import { FIELD_MANAGER } from './target.js';
 
 export function CronJobButtons({ cronJob, ...look }: { cronJob: KubeObject } & ButtonLook): ReactElement {
   const { name, namespace } = cronJob.metadata;
   const isSuspended = cronJob['spec'].suspend === true;
   const body = { spec: { suspend: !isSuspended } };
-  const query = `?fieldManager=${FIELD_MANAGER}`;
+  const runNow = (signal: AbortSignal): Promise<void> =>
+    changeEach({
+      objects: [cronJob.metadata],
+      participle: 'started',
+      // A create has no precondition.
+      stillMatches: async (seen) => Boolean(await readObject(resources.cronJobs, seen)),
+      change: () => createOnce(resources.jobs, namespace, `${name}-manual`, (unique) => manualJobOf(cronJob, unique)),
+      signal,
+    });
   return (
     <>
       <ActionButton
@@ -26,7 +34,7 @@ export function CronJobButtons({ cronJob, ...look }: { cronJob: KubeObject } & B
           body: 'A Job starts now, even if the CronJob is suspended or another of its Jobs is running.',
         }}
         done={`Started a Job of ${name}`}
-        run={() => createOnce(resources.jobs, namespace, `${name}-manual`, (unique) => manualJobOf(cronJob, unique))}
+        run={runNow}
       >
         Run now
       </ActionButton>
@@ -36,7 +44,7 @@ export function CronJobButtons({ cronJob, ...look }: { cronJob: KubeObject } & B
         needs={{ verb: 'patch', group: 'batch', resource: 'cronjobs', namespace, name }}
         command={kubectl(['patch', `cronjob/${name}`, '-p', JSON.stringify(body)], namespace)}
         done={`${isSuspended ? 'Resumed' : 'Suspended'} the schedule of ${name}`}
-        run={() => request(resourcePath(resources.cronJobs, namespace, name) + query, { method: 'PATCH', body })}
+        run={() => patchSpec(resources.cronJobs, cronJob.metadata, body.spec)}
       >
         {isSuspended ? 'Resume' : 'Suspend'}
       </ActionButton>

@@ -1,57 +1,41 @@
 import { type ReactElement, useState } from 'react';
-import { controllerOf, type KubeObject } from '../../schemas/meta/object.js';
-import { request } from '../api/request.js';
-import { toApiError, useLive } from '../data/live.js';
-import { resourcePath } from '../data/resource.js';
-import { findKind, type Kind, useDiscovery } from '../data/use-discovery.js';
-import { metadataType } from '../data/watched-list.js';
-import { formatRef, type ObjectRef } from '../shell/details.js';
+import { controllerOf } from '../../schemas/meta/object.js';
+import { useLive } from '../data/live.js';
+import { type Kind, useDiscovery } from '../data/use-discovery.js';
 import { TextInput } from '../ui/inputs.js';
 import { ErrorNotice, Notice } from '../ui/states.js';
 import { plural, Text, visibleText } from '../ui/text.js';
 import { toast } from '../ui/toast.js';
+import { changeEach, type FilterCheck } from './change-each.js';
+import { deleteObject, ObjectGoneError, readObject, type SeenObject } from './change-object.js';
 import { ConfirmDialog } from './confirm-dialog.js';
 import { type Dependent, type Dependents, findDependents } from './dependents.js';
 import { kubectl } from './kubectl.js';
-import { argumentOf, pathOf, type Target } from './target.js';
+import { argumentOf, type Target } from './target.js';
 import { ReclaimNotice } from './reclaim-notice.js';
 
 const NAMES_MAX = 3;
 /** Deleting one of these deletes everything in it. */
 const CONTAINERS = new Set(['Namespace', 'CustomResourceDefinition']);
 
-const ignoreNotFound = (error: unknown): undefined => {
-  if (toApiError(error).code !== 404) throw error;
-  return undefined;
-};
-
-async function loadTargets(kinds: readonly Kind[], refs: readonly ObjectRef[], signal: AbortSignal): Promise<Target[]> {
-  const targets: Target[] = [];
-  for (const { resource, namespace, name } of refs) {
-    const kind = findKind(kinds, resource);
-    if (!kind) continue;
-    const accept = kind.type === 'secrets' ? metadataType('PartialObjectMetadata') : undefined;
-    const path = resourcePath(kind, kind.namespaced ? namespace : undefined, name);
-    const object = await request<KubeObject>(path, { accept, signal }).catch(ignoreNotFound);
-    if (object) targets.push({ kind, object });
-  }
-  return targets;
+export interface Deletion {
+  readonly kind: Kind;
+  readonly objects: readonly SeenObject[];
+  readonly stillMatches?: FilterCheck | undefined;
+  readonly onDone?: (() => void) | undefined;
 }
 
-/** Tries all, and throws if any failed. The precondition spares a new object that has taken over a name. */
-async function deleteAll(targets: readonly Target[]): Promise<void> {
-  const failures: unknown[] = [];
-  for (const target of targets) {
-    const body = { propagationPolicy: 'Background', preconditions: { uid: target.object.metadata.uid } };
-    await request(pathOf(target), { method: 'DELETE', body })
-      .catch(ignoreNotFound)
-      .catch((error: unknown) => failures.push(error));
+/** Leaves out the objects that are gone. */
+async function loadTargets(kind: Kind, objects: readonly SeenObject[], signal: AbortSignal): Promise<Target[]> {
+  const targets: Target[] = [];
+  for (const seen of objects) {
+    try {
+      targets.push({ kind, object: await readObject(kind, seen, signal) });
+    } catch (error) {
+      if (!(error instanceof ObjectGoneError)) throw error;
+    }
   }
-  if (failures.length === 0) return;
-  if (targets.length === 1) throw failures[0];
-  throw new Error(
-    `${failures.length} of ${targets.length} objects were not deleted: ${toApiError(failures[0]).message}`,
-  );
+  return targets;
 }
 
 function commandFor(targets: readonly Target[]): string {
@@ -88,21 +72,14 @@ function DependentList({
   );
 }
 
-export function DeleteDialog({
-  refs,
-  onDone,
-  onClose,
-}: {
-  refs: readonly ObjectRef[];
-  onDone?: () => void;
-  onClose: () => void;
-}): ReactElement {
+export function DeleteDialog(props: Deletion & { readonly onClose: () => void }): ReactElement {
+  const { kind: resource, objects, stillMatches, onDone, onClose } = props;
   const { data: kinds } = useDiscovery();
   const [typed, setTyped] = useState('');
   const { data, error } = useLive<{ targets: Target[]; dependents?: Dependents }>(
-    kinds && `delete ${refs.map(formatRef).join()}`,
+    kinds && `delete ${resource.type} ${objects.map(({ uid }) => uid).join()}`,
     ({ publish, fail, signal }) => {
-      loadTargets(kinds!, refs, signal)
+      loadTargets(resource, objects, signal)
         .then(async (targets) => {
           publish({ targets });
           publish({ targets, dependents: await findDependents(kinds!, targets, signal) });
@@ -111,15 +88,11 @@ export function DeleteDialog({
     },
   );
   const { targets = [], dependents } = data ?? {};
+  const refs = targets.length > 0 ? targets.map(({ object }) => object.metadata) : objects;
   const first = refs[0]!;
-  const kind = (kinds && findKind(kinds, first.resource)?.kind) ?? '';
+  const { kind } = resource;
   const subject = refs.length === 1 ? `${kind} ${first.name}` : plural(refs.length, 'object');
-  const phrase =
-    targets.some((target) => CONTAINERS.has(target.kind.kind)) || CONTAINERS.has(kind)
-      ? refs.length === 1
-        ? first.name
-        : 'delete'
-      : '';
+  const phrase = CONTAINERS.has(kind) ? (refs.length === 1 ? first.name : 'delete') : '';
   const controller = targets.length === 1 ? controllerOf(targets[0]!.object) : undefined;
   const withEffect = (wanted: Dependent['effect']): Dependent[] =>
     dependents?.found.filter(({ effect }) => effect === wanted) ?? [];
@@ -129,8 +102,9 @@ export function DeleteDialog({
     targets.length === 0 && 'Already deleted.',
     typed !== phrase && `Type ${visibleText(phrase)} to confirm.`,
   ];
-  const run = async (): Promise<void> => {
-    await deleteAll(targets);
+  const run = async (signal: AbortSignal): Promise<void> => {
+    const change = (seen: SeenObject): Promise<void> => deleteObject(resource, seen);
+    await changeEach({ objects: refs, change, participle: 'deleted', stillMatches, signal });
     const waits =
       targets.some(({ object }) => object.metadata.finalizers?.length) || ['Pod', 'Namespace'].includes(kind);
     toast(`${waits ? 'Deleting' : 'Deleted'} ${subject}`);

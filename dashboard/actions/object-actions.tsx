@@ -1,15 +1,16 @@
 /** The actions on objects, as buttons. Their dialogs are loaded on demand. */
 import type { ReactElement } from 'react';
 import { restartedSpec } from '../../schemas/workloads/revisions.js';
-import { request } from '../api/request.js';
 import type { ObjectRef } from '../shell/details.js';
 import { showDialog } from '../shell/dialogs.js';
 import { openEditor } from '../shell/editor.js';
 import { lazyComponent } from '../shell/screens.js';
 import type { ButtonLook } from '../ui/button.js';
 import { ActionButton } from './action-button.js';
+import { patchSpec } from './change-object.js';
+import type { Deletion } from './delete-dialog.js';
 import { kubectl } from './kubectl.js';
-import { argumentOf, FIELD_MANAGER, pathOf, permissionTo, refOfTarget, type Target, useTarget } from './target.js';
+import { argumentOf, permissionTo, refOfTarget, type Target, useTarget } from './target.js';
 import { CronJobButtons } from './cron-job-buttons.js';
 
 const DeleteDialog = lazyComponent(async () => (await import('./delete-dialog.js')).DeleteDialog);
@@ -21,16 +22,15 @@ const RESTARTABLE = new Set(['deployments.apps', 'statefulsets.apps', 'daemonset
 type Props = { readonly target: Target } & Pick<ButtonLook, 'size'>;
 
 /** Asks, and then deletes the objects. */
-export function confirmDelete(refs: readonly ObjectRef[], onDone?: () => void): void {
-  showDialog((close) => <DeleteDialog refs={refs} onDone={onDone} onClose={close} />);
+export function confirmDelete(deletion: Deletion): void {
+  showDialog((close) => <DeleteDialog {...deletion} onClose={close} />);
 }
 
-function openScale(ref: ObjectRef): void {
-  showDialog((close) => <ScaleDialog target={ref} onClose={close} />);
+function openScale(target: Target): void {
+  showDialog((close) => <ScaleDialog target={target} onClose={close} />);
 }
 
-const patch = (target: Target, body: object): Promise<unknown> =>
-  request(`${pathOf(target)}?fieldManager=${FIELD_MANAGER}`, { method: 'PATCH', body });
+const patch = ({ kind, object }: Target, spec: object): Promise<void> => patchSpec(kind, object.metadata, spec);
 
 /** All actions that the object's kind supports. */
 export function ObjectActions({
@@ -65,7 +65,7 @@ export function ObjectActions({
           icon="trash"
           needs={permissionTo('delete', target)}
           command={command('delete')}
-          run={() => confirmDelete([refOfTarget(target)], onDeleted)}
+          run={() => confirmDelete({ kind, objects: [object.metadata], onDone: onDeleted })}
         >
           Delete
         </ActionButton>
@@ -85,7 +85,7 @@ export function ScaleButton({ target: ref, ...look }: { target: ObjectRef } & Bu
       {...look}
       needs={['get', 'patch'].map((verb) => permissionTo(verb, target, 'scale'))}
       command={command}
-      run={() => openScale(ref)}
+      run={() => openScale(target)}
     >
       Scale
     </ActionButton>
@@ -97,7 +97,7 @@ export function RestartButton({ target: ref, ...look }: { target: ObjectRef } & 
   const { data: target } = useTarget(ref);
   if (!target || !RESTARTABLE.has(target.kind.type)) return null;
   const { name, namespace } = target.object.metadata;
-  const restart = (): Promise<unknown> => patch(target, { spec: restartedSpec(new Date().toISOString()) });
+  const restart = (): Promise<unknown> => patch(target, restartedSpec(new Date().toISOString()));
   return (
     <ActionButton
       icon="restart"
@@ -134,7 +134,7 @@ function NodeButtons({ target, size }: Props): ReactElement {
         needs={mayPatch}
         command={kubectl([cordoned ? 'uncordon' : 'cordon', name])}
         done={cordoned ? `${name} accepts new pods again` : `${name} accepts no new pods`}
-        run={() => patch(target, { spec: { unschedulable: cordoned ? null : true } })}
+        run={() => patch(target, { unschedulable: cordoned ? null : true })}
       >
         {cordoned ? 'Uncordon' : 'Cordon'}
       </ActionButton>

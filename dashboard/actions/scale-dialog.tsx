@@ -1,31 +1,29 @@
 import { type ReactElement, useState } from 'react';
 import type { HorizontalPodAutoscaler } from '../../schemas/meta/object.js';
-import { request } from '../api/request.js';
 import { useJson } from '../data/use-json.js';
 import { useList } from '../data/use-list.js';
-import type { ObjectRef } from '../shell/details.js';
 import { Dialog } from '../ui/dialog.js';
 import { TextInput } from '../ui/inputs.js';
 import { ErrorState, Loading, Notice } from '../ui/states.js';
 import { plural, Text } from '../ui/text.js';
 import { toast } from '../ui/toast.js';
+import { patchSpec } from './change-object.js';
 import { ConfirmDialog } from './confirm-dialog.js';
 import { kubectl } from './kubectl.js';
-import { argumentOf, FIELD_MANAGER, pathOf, useTarget } from './target.js';
+import { argumentOf, pathOf, refOfTarget, type Target } from './target.js';
 
 const AUTOSCALERS = { group: 'autoscaling', version: 'v2', plural: 'horizontalpodautoscalers' };
 
-export function ScaleDialog({ target: ref, onClose }: { target: ObjectRef; onClose: () => void }): ReactElement {
-  const { data: target, error } = useTarget(ref);
-  const scale = useJson<{ spec: { replicas?: number } }>(target && pathOf(target, 'scale'));
+export function ScaleDialog({ target, onClose }: { target: Target; onClose: () => void }): ReactElement {
+  const ref = refOfTarget(target);
+  const scale = useJson<{ spec: { replicas?: number } }>(pathOf(target, 'scale'));
   const autoscalers = useList<HorizontalPodAutoscaler>(AUTOSCALERS, { namespace: ref.namespace });
   const [typed, setTyped] = useState<string>();
   const title = `Scale ${ref.name}`;
-  const failure = error ?? scale.error;
-  if (!target || !scale.data)
+  if (!scale.data)
     return (
       <Dialog title={title} onClose={onClose}>
-        {failure ? <ErrorState error={failure} /> : <Loading />}
+        {scale.error ? <ErrorState error={scale.error} /> : <Loading />}
       </Dialog>
     );
 
@@ -36,10 +34,7 @@ export function ScaleDialog({ target: ref, onClose }: { target: ObjectRef; onClo
     ({ spec }) => spec?.scaleTargetRef.name === ref.name && spec.scaleTargetRef.kind === target.kind.kind,
   );
   const run = async (): Promise<void> => {
-    await request(`${pathOf(target, 'scale')}?fieldManager=${FIELD_MANAGER}`, {
-      method: 'PATCH',
-      body: { spec: { replicas } },
-    });
+    await patchSpec(target.kind, target.object.metadata, { replicas }, 'scale');
     toast(`Scaled ${ref.name} to ${plural(replicas!, 'replica')}`);
   };
   return (

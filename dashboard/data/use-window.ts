@@ -7,7 +7,7 @@ import {
   type WindowCell,
   type WindowChange,
 } from '../../schemas/windows/window.js';
-import { withQuery } from '../api/request.js';
+import { request, withQuery } from '../api/request.js';
 import { type Live, usePreviousWhileLoading } from './live.js';
 import { type Resource, typeOf } from './resource.js';
 import { useStream } from './use-stream.js';
@@ -22,6 +22,8 @@ export interface WindowQuery {
   readonly search?: string;
   /** Rows must have one of these. */
   readonly status?: readonly string[];
+  /** Keeps only the objects with these UIDs, at most 200. An empty list has no effect. */
+  readonly uids?: readonly string[];
   /** A column's name, or `Health` for the most severe first. The default order is by namespace and name. */
   readonly sortBy?: string;
   readonly descending?: boolean;
@@ -44,15 +46,34 @@ function reduce(window: Window | undefined, line: Window | WindowChange): Window
   return line;
 }
 
-function pathOf({ resource: { group, version, plural }, namespaces, descending, ...rest }: WindowQuery): string {
+function pathOf(query: WindowQuery, watch?: true): string {
+  const {
+    resource: { group, version, plural },
+    namespaces,
+    descending,
+    uids,
+    ...rest
+  } = query;
   const order = descending ? 'descending' : undefined;
   const scope = scopeParameters(namespaces);
-  return withQuery(WINDOW_PATH, { group, version, resource: plural, ...scope, ...rest, order, watch: true });
+  return withQuery(WINDOW_PATH, {
+    group,
+    version,
+    resource: plural,
+    ...scope,
+    ...rest,
+    uids: uids?.join(','),
+    order,
+    watch,
+  });
 }
+
+/** Reads a window once. Throws ApiError. */
+export const readWindow = (query: WindowQuery): Promise<Window> => request(pathOf(query));
 
 /** While a changed query of the same resource is loading, `data` is the previous window. */
 export function useWindow(query: WindowQuery | undefined): Live<Window> {
-  return usePreviousWhileLoading(useStream(query && pathOf(query), reduce), query ? typeOf(query.resource) : '');
+  return usePreviousWhileLoading(useStream(query && pathOf(query, true), reduce), query ? typeOf(query.resource) : '');
 }
 
 export function cellText(cell: WindowCell | undefined, nowMs = serverNow()): string {

@@ -1,6 +1,6 @@
 /** A table of any length that renders only the visible rows. Its owner loads the rows that `onRange` asks for. */
 import './virtual-table.css';
-import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useId, useRef } from 'react';
+import { type KeyboardEvent, type ReactElement, type ReactNode, useEffect, useId } from 'react';
 import { Icon } from './icon.js';
 import { Text } from './text.js';
 import { type Cursor, ROW_PX, useVisibleRange } from './virtual-rows.js';
@@ -22,8 +22,13 @@ export interface TableSort {
 }
 
 export interface TableSelection<T> {
-  readonly keys: { has(key: string): boolean; readonly size: number };
-  readonly set: (rows: readonly T[], isSelected: boolean) => void;
+  readonly size: number;
+  readonly has: (row: T) => boolean;
+  readonly isSelectable: (row: T) => boolean;
+  /** With `isRange`, it also covers the rows up to the one that was toggled before. */
+  readonly toggle: (index: number, isRange: boolean) => void;
+  /** Selects the loaded rows. */
+  readonly selectAll: () => void;
   readonly clear: () => void;
 }
 
@@ -55,7 +60,6 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
   const { label, columns, total, rows, offset, onRange, cursor, onOpen, selection, onPoint, isBusy } = props;
   const id = useId();
   const { first, count, onScroll } = useVisibleRange(cursor.element);
-  const anchor = useRef(0);
   useEffect(() => onRange(first, first + count), [onRange, first, count]);
   const start = Math.max(0, Math.min(first, total - count) - OVERSCAN_ROWS);
   const end = Math.min(total, first + count + OVERSCAN_ROWS);
@@ -65,12 +69,6 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
     minWidth: columns.reduce((sum, { widthPx }) => sum + widthPx, selection ? CHECKBOX_PX : 0),
   };
 
-  const toggle = (index: number, isRange: boolean): void => {
-    const ends = [index, isRange ? anchor.current : index].map((at) => Math.max(0, at - offset));
-    const row = rows[index - offset];
-    if (row) selection?.set(rows.slice(Math.min(...ends), Math.max(...ends) + 1), !selection.keys.has(row.key));
-    anchor.current = index;
-  };
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.target !== event.currentTarget || event.ctrlKey || event.metaKey || event.altKey) return;
     const { index } = cursor;
@@ -78,14 +76,14 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
     const steps = { ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, Home: -total, End: total };
     const row = rows[index - offset];
     if (event.key in steps) cursor.moveTo(index + steps[event.key as keyof typeof steps]);
-    else if (event.key === ' ' && selection) toggle(index, event.shiftKey);
+    else if (event.key === ' ' && selection) selection.toggle(index, event.shiftKey);
     else if (event.key === 'Enter' && row) onOpen(row);
     else return;
     event.preventDefault();
   };
   const renderRow = (index: number): ReactElement => {
     const row = rows[index - offset];
-    const isSelected = row !== undefined && selection?.keys.has(row.key);
+    const isSelected = row !== undefined && selection?.has(row);
     const open = (): void => {
       cursor.moveTo(index);
       if (row && getSelection()?.isCollapsed !== false) onOpen(row);
@@ -110,11 +108,18 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
             onClick={(event) => {
               event.stopPropagation();
               cursor.moveTo(index);
-              toggle(index, event.shiftKey);
+              selection.toggle(index, event.shiftKey);
             }}
           >
             {row && (
-              <input type="checkbox" tabIndex={-1} aria-label={`Select ${row.key}`} checked={isSelected} readOnly />
+              <input
+                type="checkbox"
+                tabIndex={-1}
+                aria-label={`Select ${row.key}`}
+                checked={isSelected}
+                disabled={!selection.isSelectable(row)}
+                readOnly
+              />
             )}
           </div>
         )}
@@ -163,16 +168,18 @@ export function VirtualTable<T extends KeyedRow>(props: Props<T>): ReactElement 
 }
 
 function SelectAll<T>({ selection, rows }: { selection: TableSelection<T>; rows: readonly T[] }): ReactElement {
-  const isAny = selection.keys.size > 0;
+  const isAny = selection.size > 0;
+  const count = rows.filter(selection.isSelectable).length;
   return (
     <div role="columnheader" className="virtual-check">
       <span className="sr-only">Selection</span>
       <input
         type="checkbox"
-        aria-label={isAny ? 'Clear the selection' : `Select ${rows.length} rows`}
+        aria-label={isAny ? 'Clear the selection' : `Select ${count} rows`}
+        disabled={!isAny && count === 0}
         checked={false}
         ref={(input) => void (input && (input.indeterminate = isAny))}
-        onChange={() => (isAny ? selection.clear() : selection.set(rows, true))}
+        onChange={() => (isAny ? selection.clear() : selection.selectAll())}
       />
     </div>
   );

@@ -1,41 +1,30 @@
 /** The actions on the selected rows. */
 import type { ReactElement } from 'react';
-import type { WindowRow } from '../../../schemas/windows/window.js';
 import { restartedSpec } from '../../../schemas/workloads/revisions.js';
 import { ActionButton } from '../../actions/action-button.js';
+import { changeEach } from '../../actions/change-each.js';
+import { patchSpec, type SeenObject } from '../../actions/change-object.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { confirmDelete } from '../../actions/object-actions.js';
-import { FIELD_MANAGER } from '../../actions/target.js';
-import { request } from '../../api/request.js';
-import { toApiError } from '../../data/live.js';
-import { resourcePath } from '../../data/resource.js';
 import type { Kind } from '../../data/use-discovery.js';
 import { Button } from '../../ui/button.js';
 import { plural } from '../../ui/text.js';
+import type { Selection } from './use-selection.js';
 
 interface Props {
   readonly kind: Kind;
-  readonly rows: readonly WindowRow[];
-  readonly onDone: () => void;
+  readonly selection: Selection;
 }
 
 const RESTARTABLE = new Set(['deployments.apps', 'statefulsets.apps', 'daemonsets.apps']);
 
-/** Tries all, and throws if any failed. The UID spares a new object that has taken over a name. */
-async function patchAll({ kind, rows, onDone }: Props, spec: object): Promise<void> {
-  const failures: string[] = [];
-  for (const { key, namespace, name, uid } of rows) {
-    const path = `${resourcePath(kind, namespace, name)}?fieldManager=${FIELD_MANAGER}`;
-    await request(path, { method: 'PATCH', body: { metadata: { uid }, spec } }).catch((error: unknown) =>
-      failures.push(`${key}: ${toApiError(error).message}`),
-    );
-  }
-  if (failures.length > 0) throw new Error(`${failures.length} of ${rows.length} were not changed. ${failures[0]}`);
-  onDone();
-}
-
-export function BulkActions(props: Props): ReactElement {
-  const { kind, rows, onDone } = props;
+export function BulkActions({ kind, selection }: Props): ReactElement {
+  const { rows, stillMatches, clear } = selection;
+  const patchAll = async (spec: object, participle: string, signal: AbortSignal): Promise<void> => {
+    const change = (row: SeenObject): Promise<void> => patchSpec(kind, row, spec);
+    await changeEach({ objects: rows, change, participle, stillMatches, signal });
+    clear();
+  };
   const byNamespace = [...Map.groupBy(rows, ({ namespace }) => namespace)];
   const needs = (verb: string) =>
     byNamespace.map(([namespace]) => ({ verb, group: kind.group, resource: kind.plural, namespace }));
@@ -44,8 +33,9 @@ export function BulkActions(props: Props): ReactElement {
       .map(([namespace, some]) => kubectl([...words, ...some.map(({ name }) => name)], namespace))
       .join(' && ');
   const subject = plural(rows.length, kind.kind);
-  const restart = (): Promise<void> => patchAll(props, restartedSpec(new Date().toISOString()));
-  const refs = rows.map(({ namespace, name }) => ({ resource: kind.type, namespace, name }));
+  const restart = (signal: AbortSignal): Promise<void> =>
+    patchAll(restartedSpec(new Date().toISOString()), 'restarted', signal);
+  const askToDelete = (): void => confirmDelete({ kind, objects: rows, stillMatches, onDone: clear });
   return (
     <div className="resources-bulk" role="group" aria-label="Selected rows">
       <strong role="status">{rows.length} selected</strong>
@@ -74,7 +64,7 @@ export function BulkActions(props: Props): ReactElement {
             command={command('cordon')}
             confirm={{ title: `Cordon ${subject}?`, body: 'Their pods keep running, but they accept no new ones.' }}
             done={`Cordoned ${subject}`}
-            run={() => patchAll(props, { unschedulable: true })}
+            run={(signal) => patchAll({ unschedulable: true }, 'cordoned', signal)}
           >
             Cordon
           </ActionButton>
@@ -84,18 +74,18 @@ export function BulkActions(props: Props): ReactElement {
             needs={needs('patch')}
             command={command('uncordon')}
             done={`Uncordoned ${subject}`}
-            run={() => patchAll(props, { unschedulable: null })}
+            run={(signal) => patchAll({ unschedulable: null }, 'uncordoned', signal)}
           >
             Uncordon
           </ActionButton>
         </>
       )}
       {kind.verbs.includes('delete') && (
-        <ActionButton size="small" icon="trash" needs={needs('delete')} run={() => confirmDelete(refs, onDone)}>
+        <ActionButton size="small" icon="trash" needs={needs('delete')} run={askToDelete}>
           Delete
         </ActionButton>
       )}
-      <Button size="small" variant="ghost" onClick={onDone}>
+      <Button size="small" variant="ghost" onClick={clear}>
         Clear
       </Button>
     </div>

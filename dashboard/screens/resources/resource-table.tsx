@@ -1,6 +1,6 @@
 /** The rows of one kind, with their selection, their keys and a footer. */
 import { type ReactElement, useEffect, useState } from 'react';
-import { type Window, WINDOW_ROWS_MAX, type WindowRow } from '../../../schemas/windows/window.js';
+import { type Window, type WindowRow } from '../../../schemas/windows/window.js';
 import type { Kind } from '../../data/use-discovery.js';
 import { type ObjectRef, openDetails } from '../../shell/details.js';
 import { openEditor } from '../../shell/editor.js';
@@ -8,13 +8,14 @@ import { useShortcut } from '../../shell/shortcuts.js';
 import { useQueryParam } from '../../shell/url-state.js';
 import { plural, Text } from '../../ui/text.js';
 import { useCursor, useHeldRows } from '../../ui/virtual-rows.js';
-import { type TableSelection, type TableSort, VirtualTable } from '../../ui/virtual-table.js';
+import { type TableSort, VirtualTable } from '../../ui/virtual-table.js';
 import { openLogs } from '../logs/open-logs.js';
 import { openTerminal } from '../terminal/open-terminal.js';
 import { BulkActions } from './bulk-actions.js';
 import { titleOf } from './kind-picker.js';
 import { useColumns } from './use-columns.js';
 import type { Rows } from './use-rows.js';
+import { useSelection } from './use-selection.js';
 import { useBackupColumn } from '../../details/claim-backup.js';
 import { useUsedColumn } from '../../details/claim-usage.js';
 
@@ -22,7 +23,7 @@ interface Props {
   readonly kind: Kind;
   readonly rows: Rows;
   readonly window: Window;
-  /** Changes with the filters. Selected rows that a filter hides must not be acted on. */
+  /** Changes with the filters. */
   readonly selectionId: string;
   readonly isWide: boolean;
   readonly sort: TableSort;
@@ -31,31 +32,18 @@ interface Props {
 
 const WITH_LOGS = /^(pods|(deployments|statefulsets|daemonsets|replicasets)\.apps|jobs\.batch)$/;
 
-function useSelection(): TableSelection<WindowRow> & { readonly keys: ReadonlyMap<string, WindowRow> } {
-  const [keys, setKeys] = useState<ReadonlyMap<string, WindowRow>>(new Map());
-  const set = (rows: readonly WindowRow[], isSelected: boolean): void => {
-    const next = new Map(keys);
-    for (const row of rows)
-      if (!isSelected) next.delete(row.key);
-      else if (next.size < WINDOW_ROWS_MAX) next.set(row.key, row);
-    setKeys(next);
-  };
-  return { keys, set, clear: () => setKeys(new Map()) };
-}
-
 export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, onSort }: Props): ReactElement {
   const [isPointing, setPointing] = useState(false);
   // Each request has its own time, so that a new order or offset is shown at once.
   const shown = useHeldRows(window, window.nowMs || selectionId, isPointing);
   const cursor = useCursor(shown);
-  const selection = useSelection();
+  const selection = useSelection(rows, shown);
   const hasNamespace = kind.namespaced && window.scope.namespaces?.length !== 1;
   const columns = useColumns(window, isWide, hasNamespace);
   const usedColumn = useUsedColumn(kind, window.scope.namespaces);
   const backupColumn = useBackupColumn(kind, window.scope.namespaces);
   const claimColumns = [usedColumn, backupColumn].filter((column) => column !== undefined);
   useEffect(cursor.reset, [selectionId, sort.id, sort.isDescending]);
-  useEffect(selection.clear, [selectionId]);
 
   const refOf = ({ namespace, name }: WindowRow): ObjectRef => ({ resource: kind.type, namespace, name });
   const current = shown.rows[cursor.index - shown.offset];
@@ -65,7 +53,7 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
     cursor.moveTo(cursor.index + (document.activeElement === cursor.element.current ? by : 0));
   useShortcut('j', 'Next row', step(1));
   useShortcut('k', 'Previous row', step(-1));
-  useShortcut('x', 'Select the row', () => current && selection.set([current], !selection.keys.has(current.key)));
+  useShortcut('x', 'Select the row', () => selection.toggle(cursor.index, false));
   // While details are open, these keys are for their object.
   useShortcut('e', 'Edit the object', !hasDetails && kind.verbs.includes('patch') ? onCurrent(openEditor) : undefined);
   useShortcut('l', 'Open the logs', !hasDetails && WITH_LOGS.test(kind.type) ? onCurrent(openLogs) : undefined);
@@ -88,8 +76,10 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
         {...(!rows.plain && { sort, onSort })}
       />
       <div className="resources-footer">
-        {selection.keys.size > 0 ? (
-          <BulkActions kind={kind} rows={[...selection.keys.values()]} onDone={selection.clear} />
+        {selection.isPending ? (
+          <span role="status">Selecting…</span>
+        ) : selection.size > 0 ? (
+          <BulkActions kind={kind} selection={selection} />
         ) : (
           <span className="numeric" role="status">
             {plural(window.total, kind.kind, titleOf(kind))}

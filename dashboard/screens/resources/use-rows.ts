@@ -18,6 +18,9 @@ interface Table {
 }
 
 export interface Rows extends Live<Window> {
+  readonly query: WindowQuery;
+  /** Whether `data` still belongs to an earlier filter or order. */
+  readonly isStale: boolean;
   readonly onRange: (first: number, last: number) => void;
   /** The rows are a plain list, which cannot be sorted and may be truncated. */
   readonly plain?: { readonly isTruncated: boolean };
@@ -74,6 +77,8 @@ export function useRows(query: WindowQuery): Rows {
     [id, offset],
   );
   const live = useWindow({ ...query, offset, limit: WINDOW_ROWS_MAX });
+  const loadedId = useRef(id);
+  if (!live.isLoading) loadedId.current = id;
 
   const { resource, namespaces = [], labelSelector, fieldSelector, search = '' } = query;
   const isPlain = live.error?.code === 404;
@@ -81,6 +86,7 @@ export function useRows(query: WindowQuery): Rows {
   const tablePath = withQuery(path, { labelSelector, fieldSelector, limit: TABLE_ROWS_MAX });
   const table = useJson<Table>(isPlain ? tablePath : undefined, TABLE_OPTIONS);
   const data = useMemo(() => table.data && toWindow(table.data, namespaces, search), [table.data, id]);
-  if (!isPlain) return { ...live, onRange };
-  return { ...table, data, onRange: () => {}, plain: { isTruncated: Boolean(table.data?.metadata.continue) } };
+  if (!isPlain) return { ...live, query, isStale: loadedId.current !== id, onRange };
+  const plain = { isTruncated: Boolean(table.data?.metadata.continue) };
+  return { ...table, data, query, isStale: false, onRange: () => {}, plain };
 }

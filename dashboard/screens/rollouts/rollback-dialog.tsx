@@ -4,7 +4,7 @@ import { type Revision, rollbackPatch } from '../../../schemas/workloads/revisio
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ConfirmDialog } from '../../actions/confirm-dialog.js';
 import { kubectl } from '../../actions/kubectl.js';
-import { ApiError } from '../../api/api-error.js';
+import { ApiError, UnknownResultError } from '../../api/api-error.js';
 import { request } from '../../api/request.js';
 import { useObject } from '../../data/use-object.js';
 import { Select } from '../../ui/inputs.js';
@@ -32,14 +32,17 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
   const run = async (): Promise<void> => {
     // The user confirmed the differences from this generation.
     const unchanged = { op: 'test', path: '/metadata/generation', value: workload.metadata.generation };
+    const same = { op: 'test', path: '/metadata/uid', value: uid };
     const options = {
       method: 'PATCH',
       contentType: 'application/json-patch+json',
-      body: [unchanged, ...rollbackPatch(workload, target)],
+      body: [same, unchanged, ...rollbackPatch(workload, target)],
     } as const;
     await request(patchPath(workload), options).catch((error: ApiError) => {
       const isStale = error.code === 422 && !error.status.details?.causes?.length;
-      throw isStale ? new ApiError({ ...error.status, message: CHANGED }, error.auditId) : error;
+      throw isStale && !(error instanceof UnknownResultError)
+        ? new ApiError({ ...error.status, message: CHANGED }, error.auditId)
+        : error;
     });
     toast(`Rolling back ${name} to revision ${target.number}`);
   };

@@ -3,13 +3,13 @@ import type { ReactElement } from 'react';
 import { type Revision, suggestRollback } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ActionButton, type Needs } from '../../actions/action-button.js';
+import { patchSpec } from '../../actions/change-object.js';
 import { kubectl } from '../../actions/kubectl.js';
-import { request } from '../../api/request.js';
 import { showDialog } from '../../shell/dialogs.js';
 import { lazyComponent } from '../../shell/screens.js';
 import type { ButtonLook } from '../../ui/button.js';
 import { useRevisions } from './use-revisions.js';
-import { kubectlName, patchPath, resourceOf } from './workload.js';
+import { kubectlName, resourceOf } from './workload.js';
 
 const RollbackDialog = lazyComponent(async () => (await import('./rollback-dialog.js')).RollbackDialog);
 
@@ -60,7 +60,7 @@ export function PauseButton({ workload, ...look }: Props): ReactElement {
       {...look}
       needs={needsPatch(workload)}
       command={commandOf(isPaused ? 'resume' : 'pause', workload)}
-      run={() => request(patchPath(workload), { method: 'PATCH', body: { spec: { paused: isPaused ? null : true } } })}
+      run={() => patchSpec(resourceOf(workload), workload.metadata, { paused: isPaused ? null : true })}
       done={`${isPaused ? 'Resumed' : 'Paused'} the rollout of ${workload.metadata.name}`}
     >
       {isPaused ? 'Resume rollout' : 'Pause rollout'}
