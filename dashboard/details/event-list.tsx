@@ -16,7 +16,15 @@ const lastSeen = (event: Event): string =>
 /** Events of cluster-scoped objects are in the namespace `default`. */
 export function useEventsOf({ kind, object: { metadata } }: Target): Live<ObjectList<Event>> {
   const fieldSelector = `involvedObject.kind=${kind.kind},involvedObject.name=${metadata.name.replace(/[\\,=]/g, '\\$&')}`;
-  return useList<Event>(resources.events, { namespace: metadata.namespace ?? 'default', fieldSelector, limit: 200 });
+  const events = useList<Event>(resources.events, {
+    namespace: metadata.namespace ?? 'default',
+    fieldSelector,
+    limit: 200,
+  });
+  // Another API group may have a kind of the same name. A field selector would also have to name the version.
+  const isOwn = ({ involvedObject: { apiVersion } }: Event): boolean =>
+    !apiVersion || (apiVersion.split('/').at(-2) ?? '') === kind.group;
+  return { ...events, data: events.data && { ...events.data, items: events.data.items.filter(isOwn) } };
 }
 
 export function EventList({ events: { data, error } }: { events: Live<ObjectList<Event>> }): ReactElement {

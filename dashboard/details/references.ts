@@ -1,6 +1,6 @@
 /** The objects that an object names in its own fields. Pure. Custom resources can have anything in these fields. */
 import type { KubeObject, PodSpec } from '../../schemas/meta/object.js';
-import type { ObjectRef } from '../shell/details.js';
+import { type ObjectRef, refOf } from '../shell/details.js';
 
 export interface Reference {
   readonly label: string;
@@ -49,6 +49,9 @@ function ofPodSpec(spec: PodSpec): Named[] {
 }
 
 interface Backend {
+  readonly apiVersion?: unknown;
+  readonly apiGroup?: unknown;
+  readonly group?: unknown;
   readonly name?: string;
   readonly kind?: string;
   readonly namespace?: string;
@@ -59,6 +62,13 @@ interface Rule {
   readonly backendRefs?: Backend[];
 }
 
+/** Several API groups can have a kind of the same name. References have three ways to give the group. */
+function resourceNamedBy({ kind, apiVersion, apiGroup, group = apiGroup }: Backend, defaultKind: string): string {
+  const name = String(kind ?? defaultKind);
+  if (typeof apiVersion === 'string') return refOf({ apiVersion, kind: name }).resource;
+  return typeof group === 'string' && group !== '' ? `${name}.${group}` : name;
+}
+
 function ofOtherKinds({ spec, roleRef, subjects, involvedObject }: KubeObject): Named[] {
   const rules = itemsOf<Rule>(spec?.rules);
   const ingressBackends = [
@@ -67,7 +77,7 @@ function ofOtherKinds({ spec, roleRef, subjects, involvedObject }: KubeObject): 
   ];
   const typed = (label: string, ref: Backend | undefined, kind = ''): Named => [
     label,
-    String(ref?.kind ?? kind),
+    resourceNamedBy(ref ?? {}, kind),
     ref?.name,
     ref?.namespace,
   ];

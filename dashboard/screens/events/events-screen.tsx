@@ -15,6 +15,7 @@ import { Empty, ErrorState, Loading } from '../../ui/states.js';
 import { Badge, StatusIcon } from '../../ui/status.js';
 import { Text } from '../../ui/text.js';
 import { EventHistogram, formatClock } from './event-histogram.js';
+import { EventObjectLink } from './event-object-link.js';
 import { eventMoments, type Moment, newestFirst, rolloutMoments } from './timeline.js';
 import './events.css';
 
@@ -152,13 +153,25 @@ function Timeline({ moments }: { moments: readonly Moment[] }): ReactElement {
   );
 }
 
-function TimelineItem({
-  moment: { atMs, kind, reason, object, message, count, source },
-  day,
-}: {
-  moment: Moment;
-  day: string | undefined;
-}): ReactElement {
+function SubjectLink({ moment: { object, workload, source } }: { moment: Moment }): ReactElement {
+  const label = (
+    <>
+      <span className="muted">
+        {object.namespace} · <Text>{object.resource}</Text>/
+      </span>
+      <Text>{object.name}</Text>
+    </>
+  );
+  if (workload) return <ObjectLink to={workload}>{label}</ObjectLink>;
+  return (
+    <EventObjectLink eventName={source.name} object={object}>
+      {label}
+    </EventObjectLink>
+  );
+}
+
+function TimelineItem({ moment, day }: { moment: Moment; day: string | undefined }): ReactElement {
+  const { atMs, kind, reason, object, message, count, source } = moment;
   return (
     <li data-kind={kind}>
       {day && <strong className="timeline-day small">{day}</strong>}
@@ -179,14 +192,7 @@ function TimelineItem({
         <Text>{reason || 'Event'}</Text>
       </ObjectLink>
       <span className="timeline-object truncate" title={`${object.namespace}: ${object.resource}/${object.name}`}>
-        {object.name && (
-          <ObjectLink to={object}>
-            <span className="muted">
-              {object.namespace} · <Text>{object.resource}</Text>/
-            </span>
-            <Text>{object.name}</Text>
-          </ObjectLink>
-        )}
+        {object.name && <SubjectLink moment={moment} />}
       </span>
       <span className="timeline-message secondary wrap">
         <Text>{message}</Text> {count > 1 && <Badge>{count.toLocaleString('en')} times</Badge>}

@@ -2,7 +2,7 @@
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Window, WindowRow } from '../../../schemas/windows/window.js';
 import { cellText } from '../../data/use-window.js';
-import type { ObjectRef } from '../../shell/details.js';
+import { type ObjectRef, refOf } from '../../shell/details.js';
 
 export interface Moment {
   readonly key: string;
@@ -10,6 +10,8 @@ export interface Moment {
   readonly kind: 'normal' | 'warning' | 'rollout';
   readonly reason: string;
   readonly object: ObjectRef;
+  /** A rollout's workload, with its API group. */
+  readonly workload?: ObjectRef;
   readonly message: string;
   readonly count: number;
   /** The Event, or the revision of a rollout. */
@@ -54,6 +56,7 @@ export function rolloutMoments(resource: string, revisions: readonly KubeObject[
       kind: 'rollout',
       reason: 'Rollout',
       object: { resource: owner.kind.toLowerCase(), namespace, name: owner.name },
+      workload: refOf({ ...owner, namespace }),
       message: `Revision ${number ?? name}${cause ? `: ${cause}` : ''}`,
       count: 1,
       source: { resource, namespace, name },

@@ -2,10 +2,10 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { Window, WindowCell, WindowRow } from '../../../schemas/windows/window.js';
 import { cellText } from '../../data/use-window.js';
-import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';
 import { StatusIcon } from '../../ui/status.js';
 import { Text, visibleText } from '../../ui/text.js';
+import { EventObjectLink } from '../events/event-object-link.js';
 import './overview.css';
 
 export const cellOf = ({ columns }: Window, { cells }: WindowRow, column: string): WindowCell | undefined =>
@@ -38,9 +38,13 @@ export function EventList({
               className={isBrief ? 'spacer truncate' : 'spacer wrap'}
               title={isBrief ? visibleText(message) : undefined}
             >
-              <ObjectLink className="overview-name" to={{ resource, namespace: row.namespace, name: name.join('/') }}>
+              <EventObjectLink
+                className="overview-name"
+                eventName={row.name}
+                object={{ resource, namespace: row.namespace, name: name.join('/') }}
+              >
                 <Text>{object}</Text>
-              </ObjectLink>{' '}
+              </EventObjectLink>{' '}
               <span className="secondary">
                 <Text>{message}</Text>
               </span>
