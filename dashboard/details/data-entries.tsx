@@ -1,6 +1,7 @@
 import { type ReactElement, useState } from 'react';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { pathOf, type Target } from '../actions/target.js';
+import { decodeBase64 } from '../data/base64-text.js';
 import { useJson } from '../data/use-json.js';
 import { Button } from '../ui/button.js';
 import { CodeBlock, CopyButton } from '../ui/code.js';
@@ -10,18 +11,8 @@ import { Section } from './section.js';
 
 const SHOWN_LENGTH_MAX = 4000;
 
-/** The text, or the number of bytes if they are not UTF-8. */
-function decode(base64: string): string | number {
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    return bytes.length;
-  }
-}
-
 const decodeAll = (data: Record<string, string> | undefined): [string, string | number][] =>
-  Object.entries(data ?? {}).map(([key, value]) => [key, decode(value ?? '')]);
+  Object.entries(data ?? {}).map(([key, value]) => [key, decodeBase64(value ?? '')]);
 
 /** The entries of a ConfigMap or Secret. A Secret's values are fetched on request, and dropped when it changes. */
 export function DataEntries({ target }: { target: Target }): ReactElement {

@@ -9,6 +9,8 @@ export interface Draft {
   readonly initialText: string;
   /** Absent for a new object. */
   readonly original?: Original;
+  /** For new objects that name none. */
+  readonly namespace?: string;
 }
 
 const inMemory = new Map<string, Draft>();

@@ -33,14 +33,13 @@ export function Editor({ target }: { target: ObjectRef }): ReactElement {
     );
   if (target.name) return <EditObject kind={kind} target={{ ...target, resource: kind.type }} />;
   if (own.isLoading) return <Waiting />;
-  return (
-    <CreateObjects
-      kind={kind}
-      kinds={kinds}
-      namespace={selected ?? (own.data?.isComplete ? undefined : own.data?.namespaces[0]) ?? 'default'}
-    />
-  );
+  const current = selected ?? (own.data?.isComplete ? undefined : own.data?.namespaces[0]) ?? 'default';
+  // The template follows the top bar until the user types. From then on, the text keeps its namespace.
+  const namespace = loadDraft(creationId(kind))?.namespace ?? current;
+  return <CreateObjects key={namespace} kind={kind} kinds={kinds} namespace={namespace} />;
 }
+
+const creationId = ({ type }: Kind): string => `create ${type}`;
 
 function Waiting({ error }: { error?: unknown }): ReactElement {
   return (
@@ -107,11 +106,11 @@ function CreateObjects({
   kinds: readonly Kind[];
   namespace: string;
 }): ReactElement {
-  const id = `create ${kind.type}`;
+  const id = creationId(kind);
   const [created] = useState(() => new Set<string>());
   const [draft] = useState((): Draft => {
     const text = templateFor(kind, namespace);
-    return loadDraft(id) ?? { text, initialText: text };
+    return loadDraft(id) ?? { text, initialText: text, namespace };
   });
   const description = (
     <>

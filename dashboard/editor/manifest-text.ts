@@ -22,6 +22,8 @@ export class ManifestError extends Error {
 export interface Section {
   readonly text: string;
   readonly offset: number;
+  /** Where an item of a List is in its document, such as `items[0]`. */
+  readonly parentField?: string;
 }
 
 export interface Manifest extends Section {
@@ -63,26 +65,36 @@ function parseSection(section: Section): unknown {
   );
 }
 
+function manifestOf(section: Section, value: unknown): Manifest {
+  if (isJsonObject(value) && typeof value['apiVersion'] === 'string' && typeof value['kind'] === 'string')
+    return { ...section, value };
+  const isCompose = isJsonObject(value) && (isJsonObject(value['services']) || Array.isArray(value['include']));
+  const message = isCompose
+    ? 'This is a Compose file. Save it as compose.yaml, and run "troupe stack deploy" in its directory.'
+    : `Each ${section.parentField ? 'item' : 'document'} needs an apiVersion and a kind.`;
+  throw new ManifestError([{ message, ...rangeOfLine(section, 1) }]);
+}
+
+/** The items of a List, as `kubectl get -o yaml` prints it, or else the manifest itself. Throws ManifestError. */
+export function expandList(manifest: Manifest): Manifest[] {
+  const { kind, items } = manifest.value;
+  if (kind !== 'List' || !Array.isArray(items)) return [manifest];
+  return items.map((item, index) => manifestOf({ ...manifest, parentField: `items[${index}]` }, item));
+}
+
 /** Skips empty documents. Throws ManifestError. */
 export function parseManifests(text: string): Manifest[] {
   return splitDocuments(text).flatMap((section) => {
     const value = parseSection(section);
-    if (value === null) return [];
-    if (isJsonObject(value) && typeof value['apiVersion'] === 'string' && typeof value['kind'] === 'string')
-      return [{ ...section, value }];
-    const isCompose = isJsonObject(value) && (isJsonObject(value['services']) || Array.isArray(value['include']));
-    const message = isCompose
-      ? 'This is a Compose file. Save it as compose.yaml, and run "troupe stack deploy" in its directory.'
-      : 'Each document needs an apiVersion and a kind.';
-    throw new ManifestError([{ message, ...rangeOfLine(section, 1) }]);
+    return value === null ? [] : [manifestOf(section, value)];
   });
 }
 
 /** Finds a field such as `spec.containers[0].image`, or else its nearest parent that is in the text. */
-export function rangeOfField({ text, offset }: Section, field: string): Range | undefined {
+export function rangeOfField({ text, offset, parentField = '' }: Section, field: string): Range | undefined {
   let node: unknown = parseDocument(text).contents;
   let found: Node['range'];
-  for (const [, bracketed, plain] of field.matchAll(/\[([^[\]]*)\]|([^.[]+)/g)) {
+  for (const [, bracketed, plain] of `${parentField}.${field}`.matchAll(/\[([^[\]]*)\]|([^.[]+)/g)) {
     const step = bracketed ?? plain!;
     if (isSeq(node)) node = node.items[/^\d+$/.test(step) ? Number(step) : 0];
     if (bracketed !== undefined && /^\d+$/.test(step)) continue;

@@ -11,7 +11,14 @@ import type { Kind } from '../data/use-discovery.js';
 import { withoutLastApplied } from '../details/last-applied.js';
 import type { ObjectRef } from '../shell/details.js';
 import { type Manifest, ManifestError, parseManifests, rangeOfField, type TextProblem } from './manifest-text.js';
-import { type Choices, type Conflict, createMergePatch, mergeThreeWay } from '../../schemas/patch/three-way-merge.js';
+import {
+  type Choices,
+  type Conflict,
+  createMergePatch,
+  mergeThreeWay,
+  toJsonPatch,
+} from '../../schemas/patch/three-way-merge.js';
+import { asPlainConflict, plainKeysOf, withoutStringData, withStringData } from './string-data.js';
 
 /** What saving would do. */
 export interface Plan {
@@ -39,7 +46,7 @@ interface Prepared {
   readonly conflicts: readonly Conflict[];
   readonly patch: JsonObject;
   /** The patch, on the condition that the object is still as it was read. */
-  readonly body: JsonObject;
+  readonly request: RequestOptions;
 }
 
 /** Controllers can write an object between our read and our write. */
@@ -80,10 +87,12 @@ export async function write(
   options: RequestOptions,
 ): Promise<KubeObject> {
   const query = { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict', dryRun: dryRun ? 'All' : undefined };
-  return requestExactly<KubeObject>(withQuery(path, query), options).catch((error: unknown) => {
-    const problems = error instanceof ApiError && [400, 422].includes(error.code) ? problemsOf(error, manifest) : [];
-    throw problems.length > 0 ? new ManifestError(problems) : error;
-  });
+  return requestExactly<KubeObject>(withQuery(path, query), { ...options, changesNothing: dryRun }).catch(
+    (error: unknown) => {
+      const problems = error instanceof ApiError && [400, 422].includes(error.code) ? problemsOf(error, manifest) : [];
+      throw problems.length > 0 ? new ManifestError(problems) : error;
+    },
+  );
 }
 
 function parseEdited(text: string, base: JsonObject): Manifest {
@@ -123,38 +132,46 @@ export async function planEdit(
   async function prepare(): Promise<Prepared> {
     const latest = await requestExactly<KubeObject>(path);
     const theirs = editable(kind, latest);
-    const [base, mine, current] = [original.base, manifest.value, theirs].map(withAnnotations);
+    const [base, mine, current] = [original.base, withoutStringData(manifest.value), theirs].map(withAnnotations);
     const { merged, conflicts } = mergeThreeWay(base!, mine!, current!, choices);
     const patch = createMergePatch(current!, merged);
     const { resourceVersion, uid } = latest.metadata;
-    const body = { ...patch, metadata: { ...(patch['metadata'] as JsonObject), resourceVersion } };
-    return { theirs, uid, conflicts, patch, body };
+    const body = [
+      ...toJsonPatch(latest, patch),
+      { op: 'replace', path: '/metadata/resourceVersion', value: resourceVersion },
+    ];
+    const request = { method: 'PATCH', contentType: 'application/json-patch+json', body } as const;
+    return { theirs, uid, conflicts, patch, request };
   }
 
   const reviewed = await retryOnConflict(async () => {
     const prepared = await prepare();
     const warnings = prepared.uid === original.uid ? [] : ['The object was deleted and created again since you began.'];
     const result = await write(path, manifest, true, {
-      method: 'PATCH',
-      body: prepared.body,
+      ...prepared.request,
       onWarning: (warning) => warnings.push(warning),
     });
     return { ...prepared, warnings, result };
   });
+  const outcome = editable(kind, reviewed.result);
   const save = (): Promise<ObjectRef | Plan> =>
     retryOnConflict(async () => {
       const now = await prepare();
+      // If a response is lost, the repeated request conflicts with the one that saved the change.
+      const isSaved = deepEqual(now.theirs, outcome) || (deepEqual(now.patch, {}) && now.conflicts.length === 0);
+      if (isSaved && now.uid === reviewed.uid) return ref;
       if (!deepEqual([now.patch, now.conflicts, now.uid], [reviewed.patch, reviewed.conflicts, reviewed.uid]))
         return { ...(await planEdit(kind, ref, original, text, choices)), isRenewed: true };
-      await write(path, manifest, false, { method: 'PATCH', body: now.body });
+      await write(path, manifest, false, now.request);
       return ref;
     });
-  const { theirs, result, warnings, conflicts } = reviewed;
+  const { theirs, warnings, conflicts } = reviewed;
+  const plainKeys = plainKeysOf(manifest.value);
   return {
-    before: yamlText(theirs),
-    after: yamlText(editable(kind, result)),
+    before: yamlText(withStringData(theirs, plainKeys)),
+    after: yamlText(withStringData(outcome, plainKeys)),
     warnings,
-    conflicts,
+    conflicts: conflicts.map((conflict) => asPlainConflict(conflict, plainKeys)),
     isMerged: !deepEqual(theirs, original.base),
     save,
   };

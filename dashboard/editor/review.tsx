@@ -53,6 +53,11 @@ export function Review({ plan, choices, onChoose }: ReviewProps): ReactElement {
   );
 }
 
+function textOfValue(value: unknown): string {
+  if (value === undefined) return '(removed)';
+  return typeof value === 'string' && value.includes('\n') ? value : yamlText(value).trimEnd();
+}
+
 function ConflictChoice({
   conflict,
   choices,
@@ -73,7 +78,7 @@ function ConflictChoice({
           />
           <strong>{label}</strong>
           <code>
-            <Text>{conflict[side] === undefined ? '(removed)' : yamlText(conflict[side]).trimEnd()}</Text>
+            <Text>{textOfValue(conflict[side])}</Text>
           </code>
         </label>
       ))}

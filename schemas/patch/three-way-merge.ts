@@ -85,3 +85,18 @@ export function createMergePatch(from: JsonObject, to: JsonObject): JsonObject {
     }),
   );
 }
+
+/**
+ * The JSON patch (RFC 6902) that applies a merge patch to `target`. Sent as a merge patch, it would also remove every
+ * null from the lists that it replaces, even from their unchanged items.
+ */
+export function toJsonPatch(target: JsonObject, mergePatch: JsonObject, parent = ''): JsonObject[] {
+  return Object.entries(mergePatch).flatMap(([key, value]) => {
+    const path = `${parent}/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+    const before = valueAt(target, key);
+    if (value === null) return before === undefined ? [] : [{ op: 'remove', path }];
+    return isJsonObject(before) && isJsonObject(value)
+      ? toJsonPatch(before, value, path)
+      : [{ op: 'add', path, value }];
+  });
+}

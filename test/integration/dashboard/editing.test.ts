@@ -1,12 +1,11 @@
 /** Login, the shell, the details panel, the actions and the editor, all by keyboard. */
-import type { Locator } from 'playwright-core';
 import { dashboardPaths } from '../../../schemas/dashboard/protocol.js';
 import { ExactNumber } from '../../../schemas/json/exact-number.js';
-import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
 import { until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
+import { advance, button, details, replaceText, yaml } from './page-parts.js';
 
 const SETTINGS = '/api/v1/namespaces/shop/configmaps/settings';
 const WEB = '/apis/apps/v1/namespaces/shop/deployments/web';
@@ -37,25 +36,6 @@ const on = await onDashboard({ nodes: 2 }, async (cluster) => {
   });
   await rollOut(cluster, aWorkload('shop', 'web'));
 });
-
-/** Matches only while the button is enabled. */
-const button = (within: Pick<Locator, 'getByRole'>, name: string): Locator =>
-  within.getByRole('button', { name, exact: true, disabled: false });
-const details = ({ page }: DashboardTab): Locator => page.getByRole('complementary', { name: 'Details' });
-const yaml = ({ page }: DashboardTab): Locator => page.getByRole('textbox', { name: 'YAML' });
-
-async function replaceText(tab: DashboardTab, change: (text: string) => string): Promise<void> {
-  await yaml(tab).and(tab.page.locator(':focus')).waitFor();
-  const text = (await yaml(tab).locator('.cm-line').allTextContents()).join('\n');
-  await tab.page.keyboard.press('Control+a');
-  await tab.page.keyboard.insertText(change(text));
-}
-
-/** Presses the key for the editor's next step. */
-async function advance({ page }: DashboardTab, step: string): Promise<void> {
-  await button(page, step).waitFor();
-  await page.keyboard.press('Control+Enter');
-}
 
 on('the administrator is logged in, and the palette, shortcuts and namespace picker work', async (t, cluster) => {
   const tab = await cluster.admin();
@@ -119,7 +99,13 @@ for (const user of ['administrator', 'editor'])
     const sent = page.waitForRequest((request) => request.method() === 'PATCH' && !request.url().includes('dryRun'));
     await advance(tab, 'Save');
     await page.getByText('Saved settings').waitFor();
-    t.deepEqual((await sent).postDataJSON().data, { color: 'green', shape: 'square' });
+    t.deepEqual(
+      (await sent).postDataJSON().filter(({ path }: { path: string }) => path.startsWith('/data')),
+      [
+        { op: 'add', path: '/data/color', value: 'green' },
+        { op: 'add', path: '/data/shape', value: 'square' },
+      ],
+    );
     t.deepEqual((await cluster.get(SETTINGS)).data, { color: 'green', shape: 'square', size: 'large' });
   });
 

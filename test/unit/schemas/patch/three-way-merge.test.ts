@@ -2,7 +2,9 @@ import test from 'ava';
 import { fc } from '../../../harness/fast-check.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { applyMergePatch } from '../../../../schemas/patch/merge-patch.js';
-import { createMergePatch, mergeThreeWay } from '../../../../schemas/patch/three-way-merge.js';
+import type { JsonObject } from '../../../../schemas/patch/json-value.js';
+import { applyJsonPatch } from '../../../../schemas/patch/json-patch.js';
+import { createMergePatch, mergeThreeWay, toJsonPatch } from '../../../../schemas/patch/three-way-merge.js';
 
 const { object } = fc.letrec<{ object: Record<string, unknown>; value: unknown }>((tie) => ({
   object: fc.dictionary(fc.constantFrom('a', 'b', 'name', 'toString'), tie('value'), { noNullPrototype: true }),
@@ -60,6 +62,19 @@ test('a created merge patch produces the target, and is empty without a change',
         object,
         (from, to) => same(applyMergePatch(from, createMergePatch(from, to)), to) && same(createMergePatch(to, to), {}),
       ),
+      seeded,
+    ),
+  );
+});
+
+test('as a JSON patch, a merge patch has the same result, and keeps the nulls in its lists', async (t) => {
+  const patched = (from: JsonObject, to: JsonObject): unknown =>
+    applyJsonPatch(from, toJsonPatch(from, createMergePatch(from, to)));
+  const withNull = { 'a/b~': [{ v: 2, z: null }] };
+  t.deepEqual(patched({ 'a/b~': [{ v: 1, z: null }] }, withNull), withNull);
+  await t.notThrowsAsync(
+    fc.assert(
+      fc.property(object, object, (from, to) => same(patched(from, to), to)),
       seeded,
     ),
   );
