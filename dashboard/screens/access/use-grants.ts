@@ -1,5 +1,7 @@
 /** Joins the role bindings that the user may read with their roles. */
 import { useMemo } from 'react';
+import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';
+import type { NewObject } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Live } from '../../data/live.js';
 import type { Resource } from '../../data/resource.js';
@@ -11,7 +13,7 @@ import type { Rule } from './rules.js';
 const GROUP = 'rbac.authorization.k8s.io';
 const OBJECTS_MAX = 5_000;
 
-interface Subject {
+export interface Subject {
   readonly kind: string;
   readonly name: string;
   readonly namespace?: string;
@@ -37,19 +39,30 @@ export interface Grants {
 
 const rbac = (plural: string): Resource => ({ group: GROUP, version: 'v1', plural });
 
-const isSystem = ({ name, namespace }: Subject): boolean => name.startsWith('system:') || namespace === 'kube-system';
+const subjectsOf = (binding: NewObject): readonly Subject[] => (binding['subjects'] ?? []) as readonly Subject[];
+
+function grantId({ metadata, roleRef }: NewObject, { kind, namespace, name }: Subject): string {
+  const role = roleRef as { readonly kind: string; readonly name: string };
+  return JSON.stringify([metadata.namespace, metadata.name, role.kind, role.name, kind, namespace, name]);
+}
+
+/** The administrators are always listed. */
+const BUILT_IN_GRANTS: ReadonlySet<string> = new Set(
+  defaultRoles()
+    .filter(({ metadata }) => metadata.name !== 'cluster-admin')
+    .flatMap((binding) => subjectsOf(binding).map((subject) => grantId(binding, subject))),
+);
 
 function grantsOf(binding: KubeObject, rulesOf: ReadonlyMap<string, readonly Rule[]>): Grant[] {
-  const { namespace, name, labels } = binding.metadata;
+  const { namespace, name } = binding.metadata;
   const roleRef = binding['roleRef'] as { readonly kind: string; readonly name: string };
   const roleNamespace = roleRef.kind === 'Role' ? namespace : undefined;
-  return ((binding['subjects'] ?? []) as readonly Subject[]).map((subject) => ({
+  return subjectsOf(binding).map((subject) => ({
     subject: subject.kind === 'ServiceAccount' ? { ...subject, namespace: subject.namespace || namespace } : subject,
     binding: { resource: `${namespace ? '' : 'cluster'}rolebindings.${GROUP}`, namespace, name },
     role: { resource: `${roleNamespace ? '' : 'cluster'}roles.${GROUP}`, namespace: roleNamespace, name: roleRef.name },
     rules: rulesOf.get(`${roleNamespace}/${roleRef.name}`),
-    isBuiltIn:
-      labels?.['kubernetes.io/bootstrapping'] === 'rbac-defaults' && name !== 'cluster-admin' && isSystem(subject),
+    isBuiltIn: BUILT_IN_GRANTS.has(grantId(binding, subject)),
   }));
 }
 

@@ -1,6 +1,6 @@
 /** The subjects that role bindings allow to perform an action. */
 import { type ReactElement, useState } from 'react';
-import { findKind, type Kind, useDiscovery } from '../../data/use-discovery.js';
+import { useDiscovery } from '../../data/use-discovery.js';
 import { ObjectLink } from '../../shell/details.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
 import { Button } from '../../ui/button.js';
@@ -12,23 +12,12 @@ import { Empty, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { Badge } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
-import { type Action, allows, VERBS } from './rules.js';
+import { answers, parseQuestion } from './question.js';
+import { VERBS } from './rules.js';
 import { type Grant, useGrants } from './use-grants.js';
+import { useReviewedGrants } from './use-reviewed-grants.js';
 
 const PAGE_ROWS = 50;
-
-/** Accepts what kubectl does, such as `deploy`, `deployments.apps` and `pods/exec`. */
-function parseAction(
-  verb: string,
-  text: string,
-  kinds: readonly Kind[],
-): Action & { readonly kind?: Kind | undefined } {
-  const [type = '', subresource] = text.trim().split('/');
-  const kind = findKind(kinds, type);
-  const [name = '', ...group] = type.split('.');
-  const resource = [kind?.plural ?? name, subresource].filter(Boolean).join('/');
-  return { verb, resource, group: kind?.group ?? (group.join('.') || undefined), kind };
-}
 
 const subjectText = ({ subject: { kind, namespace, name } }: Grant): string =>
   kind === 'ServiceAccount' ? `${namespace}/${name}` : name;
@@ -39,23 +28,21 @@ export function WhoCan(): ReactElement {
   const [search, setSearch] = useQueryParam('filter');
   const [builtIn, setBuiltIn] = useQueryParam('built-in');
   const [wanted, setOffset] = useState(0);
-  const kinds = useDiscovery().data ?? [];
+  const kinds = useDiscovery().data;
   const { data, error } = useGrants();
+  const allRules = data?.grants.flatMap(({ rules = [] }) => rules) ?? [];
+  const action = parseQuestion(verb, resource, kinds ?? [], allRules);
+  const reviewOf = useReviewedGrants(data?.missing.length ? data.grants : [], action);
   if (!data) return <Card>{error ? <ErrorState error={error} /> : <Loading />}</Card>;
 
-  const action = parseAction(verb, resource, kinds);
-  const verbs = new Set([
-    ...VERBS,
-    ...data.grants.flatMap(({ rules = [] }) => rules.flatMap((rule) => rule.verbs ?? [])).sort(),
-    verb || 'get',
-  ]);
+  const verbs = new Set([...VERBS, ...allRules.flatMap((rule) => rule.verbs ?? []).sort(), verb || 'get']);
   const isAsked = action.verb !== '' || action.resource !== '';
-  const rulesFor = ({ rules = [] }: Grant) => rules.filter((rule) => allows(rule, action));
+  const rulesFor = ({ rules = [] }: Grant) => rules.filter((rule) => answers(rule, action));
   // A RoleBinding grants nothing on cluster-scoped resources, except on its own Namespace.
   const applies = ({ binding }: Grant) =>
     !binding.namespace || action.kind?.namespaced !== false || action.kind.type === 'namespaces';
   const mayAllow = (grant: Grant) =>
-    applies(grant) && (grant.rules ? rulesFor(grant).length > 0 : data.missing.length > 0);
+    applies(grant) && (grant.rules ? rulesFor(grant).length > 0 : data.missing.length > 0 && reviewOf(grant) !== false);
   const matching = data.grants.filter(
     (grant) =>
       (!isAsked || mayAllow(grant)) &&
@@ -64,8 +51,9 @@ export function WhoCan(): ReactElement {
   const rows = builtIn ? matching : matching.filter(({ isBuiltIn }) => !isBuiltIn);
   const offset = wanted < rows.length ? wanted : 0;
   const noteOf = (grant: Grant): string | undefined => {
+    if (!grant.rules && reviewOf(grant)) return 'subject allowed';
     if (!grant.rules) return data.missing.length > 0 ? 'rules unknown' : 'role not found';
-    return isAsked && rulesFor(grant).every(({ resourceNames }) => resourceNames?.length)
+    return isAsked && !action.name && rulesFor(grant).every(({ resourceNames }) => resourceNames?.length)
       ? 'named objects only'
       : undefined;
   };
@@ -103,8 +91,21 @@ export function WhoCan(): ReactElement {
           onChange={(isOn) => setBuiltIn(isOn ? '1' : '')}
         />
       </Toolbar>
+      {kinds && action.unknownType && (
+        <Notice tone="warning" title={<Text>{`The server has no resource type "${action.unknownType}"`}</Text>}>
+          Only the grants for all resources are listed. Check the spelling.
+        </Notice>
+      )}
+      {action.kind && action.name && (
+        <Notice>
+          The list is for the {action.kind.kind} named <Text>{action.name}</Text>.
+        </Notice>
+      )}
       {data.missing.length > 0 && (
-        <Notice title="This list is incomplete">Not all {data.missing.join(', ')} could be listed.</Notice>
+        <Notice title="This list is incomplete">
+          Not all {data.missing.join(', ')} could be listed. If a role cannot be read, the server is asked about its
+          subject, once you name a resource.
+        </Notice>
       )}
       <Card flush>
         <Table
