@@ -13,12 +13,15 @@ import { ErrorNotice, Notice } from '../ui/states.js';
 import { Status } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { plural, Text } from '../ui/text.js';
+import { toast } from '../ui/toast.js';
 import { ConfirmDialog } from './confirm-dialog.js';
-import { drain, drainBlocker, type DrainOptions, type Eviction } from './drain.js';
+import { drain, drainBlocker, type DrainOptions, type DrainPlan, type Eviction, PODS_PER_NODE_MAX } from './drain.js';
+import { DrainResult } from './drain-result.js';
 import { kubectl } from './kubectl.js';
 
 interface Props {
   readonly node: string;
+  readonly nodeUid: string;
   readonly onClose: () => void;
 }
 
@@ -47,16 +50,26 @@ const COLUMNS: readonly Column<Eviction>[] = [
   { header: 'State', width: 130, cell: ({ state }) => <Status tone={STATES[state][0]}>{STATES[state][1]}</Status> },
 ];
 
+const uidsOf = (pods: readonly Pod[]): ReadonlySet<string> => new Set(pods.map(({ metadata }) => metadata.uid));
 const hasClaim = ({ spec }: Pod): boolean => spec.volumes?.some((volume) => volume.persistentVolumeClaim) ?? false;
 
 export function DrainDialog(props: Props): ReactElement {
-  const [options, setOptions] = useState<DrainOptions>();
-  return options ? <DrainProgress {...props} options={options} /> : <DrainPlan {...props} onStart={setOptions} />;
+  const [plan, setPlan] = useState<DrainPlan>();
+  return plan ? <DrainProgress plan={plan} onClose={props.onClose} /> : <DrainQuestion {...props} onStart={setPlan} />;
 }
 
-function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: DrainOptions) => void }): ReactElement {
-  const [options, setOptions] = useState<DrainOptions>({ force: false, deleteEmptyDirData: false });
-  const { data, error } = useList<Pod>(resources.pods, { fieldSelector: `spec.nodeName=${node}`, limit: 5000 });
+function DrainQuestion({
+  node,
+  nodeUid,
+  onClose,
+  onStart,
+}: Props & { onStart: (plan: DrainPlan) => void }): ReactElement {
+  /** For each option, the pods that its checkbox named when the user ticked it. A further pod unticks it. */
+  const [consents, setConsents] = useState<Partial<Record<keyof DrainOptions, ReadonlySet<string>>>>({});
+  const { data, error } = useList<Pod>(resources.pods, {
+    fieldSelector: `spec.nodeName=${node}`,
+    limit: PODS_PER_NODE_MAX,
+  });
   const budgets = useList<PodDisruptionBudget>(BUDGETS).data?.items ?? [];
   const pods = data?.items.filter((pod) => !staysOnNode(pod)) ?? [];
   const staying = (data?.items.length ?? 0) - pods.length;
@@ -69,13 +82,19 @@ function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: Drai
           matchesSelector(spec?.selector as SelectorInput, pod.metadata.labels),
       ),
   );
+  const hasConsent = (option: keyof DrainOptions, affected: readonly Pod[]): boolean =>
+    affected.length > 0 && affected.every(({ metadata }) => consents[option]?.has(metadata.uid));
+  const options: DrainOptions = {
+    force: hasConsent('force', pods.filter(isUnmanaged)),
+    deleteEmptyDirData: hasConsent('deleteEmptyDirData', pods.filter(hasLocalData)),
+  };
   const flags = [options.force ? ['--force'] : [], options.deleteEmptyDirData ? ['--delete-emptydir-data'] : []].flat();
   const consent = (option: keyof DrainOptions, text: string, affected: Pod[]): ReactElement | false =>
     affected.length > 0 && (
       <Checkbox
         label={<Text>{`${text}: ${affected.map(keyOfObject).join(', ')}`}</Text>}
         value={options[option]}
-        onChange={(value) => setOptions({ ...options, [option]: value })}
+        onChange={(value) => setConsents({ ...consents, [option]: uidsOf(value ? affected : []) })}
       />
     );
   return (
@@ -86,7 +105,7 @@ function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: Drai
       keepOpen
       disabledReason={data ? drainBlocker(pods, options) : (error?.message ?? 'Loading the pods…')}
       command={kubectl(['drain', node, '--ignore-daemonsets', ...flags])}
-      run={() => onStart(options)}
+      run={() => onStart({ node, nodeUid, shownPods: uidsOf(pods) })}
       onClose={onClose}
     >
       <p>
@@ -117,39 +136,44 @@ function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: Drai
   );
 }
 
-function DrainProgress({ node, options, onClose }: Props & { options: DrainOptions }): ReactElement {
+function describeStop(evictions: readonly Eviction[]): string {
+  const begun = evictions.filter(({ state }) => state === 'evicted' || state === 'terminating').length;
+  return `Evicted ${begun} of ${plural(evictions.length, 'pod')}. The node stays cordoned.`;
+}
+
+function DrainProgress({ plan, onClose }: { plan: DrainPlan; onClose: () => void }): ReactElement {
   const [evictions, setEvictions] = useState<readonly Eviction[]>([]);
   const [outcome, setOutcome] = useState<{ error?: unknown }>();
   useEffect(() => {
     const run = new AbortController();
-    drain(node, options, setEvictions, run.signal).then(
+    drain(plan, setEvictions, run.signal).then(
       () => setOutcome({}),
       (error: unknown) => setOutcome({ error }),
     );
     return () => run.abort();
-  }, [node, options]);
+  }, [plan]);
   const evicted = evictions.filter(({ state }) => state === 'evicted').length;
-  const left = evictions.length - evicted;
+  const failed = evictions.filter(({ state }) => state === 'failed').length;
+  const close = (): void => {
+    if (!outcome) toast(`Stopped draining ${plan.node}`, 'warning', describeStop(evictions));
+    onClose();
+  };
   return (
     <Dialog
-      title={`Drain ${node}`}
-      onClose={onClose}
+      title={`Drain ${plan.node}`}
+      onClose={close}
       footer={
-        <Button variant={outcome && 'primary'} onClick={onClose} data-autofocus>
+        <Button variant={outcome && 'primary'} onClick={close} data-autofocus>
           {outcome ? 'Done' : 'Stop draining'}
         </Button>
       }
     >
       {!outcome && <p className="secondary">Keep this dialog open. If you stop, the node stays cordoned.</p>}
       {outcome?.error !== undefined && <ErrorNotice title="The drain stopped" error={outcome.error} />}
-      {outcome && !outcome.error && left > 0 && (
-        <Notice tone="error" title={`${plural(left, 'pod')} could not be evicted`} />
+      {outcome && !outcome.error && failed > 0 && (
+        <Notice tone="error" title={`${plural(failed, 'pod')} could not be evicted`} />
       )}
-      {outcome && !outcome.error && left === 0 && (
-        <Notice tone="ok" title="The node is drained">
-          Uncordon it when it should run pods again.
-        </Notice>
-      )}
+      {outcome && !outcome.error && failed === 0 && <DrainResult plan={plan} />}
       {evictions.length > 0 && (
         <>
           <Meter

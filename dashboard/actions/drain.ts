@@ -1,15 +1,23 @@
 /** Drains a node as `kubectl drain` does: cordons it, and evicts its pods within their disruption budgets. */
-import type { Pod } from '../../schemas/meta/object.js';
+import { keyOfObject, type Node, type Pod } from '../../schemas/meta/object.js';
 import { evictionOf, hasLocalData, isUnmanaged, staysOnNode } from '../../schemas/workloads/drain-rules.js';
 import { request, withQuery } from '../api/request.js';
 import { isTemporary, toApiError } from '../data/live.js';
 import { resourcePath, resources } from '../data/resource.js';
-import { FIELD_MANAGER } from './target.js';
+import { patchSpec } from './change-object.js';
 
 export interface DrainOptions {
   /** Also evicts pods that nothing would recreate. */
   readonly force: boolean;
   readonly deleteEmptyDirData: boolean;
+}
+
+/** What the user has seen and confirmed. */
+export interface DrainPlan {
+  readonly node: string;
+  readonly nodeUid: string;
+  /** The UIDs of the pods that the user was shown. Only these may lose data, or go without a replacement. */
+  readonly shownPods: ReadonlySet<string>;
 }
 
 export interface Eviction {
@@ -18,7 +26,14 @@ export interface Eviction {
   readonly message?: string;
 }
 
+export const PODS_PER_NODE_MAX = 5_000;
 const RETRY_MS = 2000;
+
+/** Says why the node cannot count as drained, whatever its pods. */
+export function findNodeChange({ metadata, spec }: Node, { nodeUid }: DrainPlan): string | undefined {
+  if (metadata.uid !== nodeUid) return 'The node was replaced by another one with the same name.';
+  return spec?.unschedulable ? undefined : 'The node is no longer cordoned, so it can get new pods.';
+}
 
 export function drainBlocker(pods: readonly Pod[], { force, deleteEmptyDirData }: DrainOptions): string | undefined {
   if (!force && pods.some(isUnmanaged)) return 'Confirm that pods without a controller may be deleted.';
@@ -50,21 +65,25 @@ async function evict(pod: Pod, signal: AbortSignal): Promise<Eviction> {
   }
 }
 
-/** Resolves when every pod is gone or has failed for good. Rejects with ApiError, or when `signal` aborts. */
+/**
+ * Resolves when every pod is gone or has failed for good. Rejects with ApiError, if someone uncordons the node, or when
+ * `signal` aborts.
+ */
 export async function drain(
-  node: string,
-  options: DrainOptions,
+  plan: DrainPlan,
   report: (evictions: readonly Eviction[]) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const podsPath = withQuery(resourcePath(resources.pods), { fieldSelector: `spec.nodeName=${node}` });
+  const podsPath = withQuery(resourcePath(resources.pods), { fieldSelector: `spec.nodeName=${plan.node}` });
   const listPods = async (): Promise<Pod[]> => (await request<{ items: Pod[] }>(podsPath, { signal })).items;
-  const nodePath = `${resourcePath(resources.nodes, undefined, node)}?fieldManager=${FIELD_MANAGER}`;
-  await request(nodePath, { method: 'PATCH', body: { spec: { unschedulable: true } }, signal });
+  await patchSpec(resources.nodes, { name: plan.node, uid: plan.nodeUid }, { unschedulable: true });
 
   const pods = (await listPods()).filter((pod) => !staysOnNode(pod));
-  const blocker = drainBlocker(pods, options);
-  if (blocker) throw new Error(`The node is cordoned, but its pods have changed. ${blocker}`);
+  const unseen = pods.find((pod) => !plan.shownPods.has(pod.metadata.uid) && (isUnmanaged(pod) || hasLocalData(pod)));
+  if (unseen)
+    throw new Error(
+      `The node is cordoned, but it got the pod ${keyOfObject(unseen)}, which would lose its data or not be replaced. Drain the node again to confirm that.`,
+    );
   let evictions = pods.map((pod): Eviction => ({ pod, state: 'waiting' }));
   report(evictions);
   while (evictions.some(({ state }) => state !== 'evicted' && state !== 'failed')) {
@@ -73,12 +92,22 @@ export async function drain(
         report((evictions = evictions.with(index, await evict(pod, signal))));
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     signal.throwIfAborted();
-    const remaining = await listPods().catch((error: unknown) => {
-      if (toApiError(error).code === 403) throw error;
-      return pods;
-    });
+    const remaining = (await listPods().catch(ignoreOutage)) ?? pods;
     const uids = new Set(remaining.map(({ metadata }) => metadata.uid));
     evictions = evictions.map((each) => (uids.has(each.pod.metadata.uid) ? each : { pod: each.pod, state: 'evicted' }));
     report(evictions);
+    await assertStillCordoned(plan, signal);
   }
+}
+
+async function assertStillCordoned(plan: DrainPlan, signal: AbortSignal): Promise<void> {
+  const node = await request<Node>(resourcePath(resources.nodes, undefined, plan.node), { signal }).catch(ignoreOutage);
+  const change = node && findNodeChange(node, plan);
+  if (change !== undefined) throw new Error(change);
+}
+
+/** A drain outlasts an outage of the API, and a session that has to be renewed. */
+function ignoreOutage(error: unknown): undefined {
+  if ([403, 404].includes(toApiError(error).code)) throw error;
+  return undefined;
 }

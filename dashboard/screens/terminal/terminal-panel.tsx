@@ -12,6 +12,7 @@ import { Status } from '../../ui/status.js';
 import { createPreference, useStore } from '../../ui/store.js';
 import { Text } from '../../ui/text.js';
 import { useTheme } from '../../ui/theme.js';
+import { openLogs } from '../logs/open-logs.js';
 import { createTerminal, terminalTheme } from './create-terminal.js';
 import { type ShellState, type ShellTarget, startShell } from './shell-session.js';
 import './terminal.css';
@@ -55,10 +56,17 @@ export function TerminalPanel({
         <Text>{current}</Text>
       </span>
     );
-  return <Shell namespace={namespace} name={name} container={current} choice={choice} />;
+  const statuses = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
+  const isRunning = statuses.some((status) => status.name === current && status.state?.running);
+  return <Shell namespace={namespace} name={name} container={current} choice={choice} isRunning={isRunning} />;
 }
 
-function Shell({ choice, ...target }: ShellTarget & { choice: ReactElement }): ReactElement {
+interface ShellProps extends ShellTarget {
+  readonly choice: ReactElement;
+  readonly isRunning: boolean;
+}
+
+function Shell({ choice, isRunning, ...target }: ShellProps): ReactElement {
   const { namespace, name, container } = target;
   const element = useRef<HTMLDivElement>(null);
   const [terminal, setTerminal] = useState<Terminal>();
@@ -67,6 +75,7 @@ function Shell({ choice, ...target }: ShellTarget & { choice: ReactElement }): R
   const hasScreenReader = useStore(screenReaderPreference) === 'on';
   const theme = useTheme();
   const isOver = state.phase !== 'connecting' && state.phase !== 'connected';
+  const isStopped = state.phase === 'failed' && !isRunning;
   useEffect(() => {
     const created = createTerminal(element.current!);
     setTerminal(created.terminal);
@@ -88,8 +97,17 @@ function Shell({ choice, ...target }: ShellTarget & { choice: ReactElement }): R
       <div className="toolbar terminal-bar">
         {choice}
         <span role="status" className="terminal-status">
-          <ShellStatus state={state} />
+          {isStopped ? <Status tone="warning">The container is not running</Status> : <ShellStatus state={state} />}
         </span>
+        {isStopped && (
+          <Button
+            size="small"
+            icon="logs"
+            onClick={() => openLogs({ resource: 'pods', namespace, name }, { container })}
+          >
+            Open log
+          </Button>
+        )}
         {isOver && (
           <Button size="small" icon="restart" onClick={() => setRun(run + 1)}>
             New shell

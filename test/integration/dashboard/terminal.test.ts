@@ -2,14 +2,15 @@
 import path from 'node:path';
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
-import { until } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { findServer } from '../../harness/programs/debian-binary.js';
 import { aNamespace, anIngress, aService, aWorkload } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
 import { startExperiment } from '../../harness/cluster/start-experiment.js';
-import { TEST_IMAGE } from '../../harness/cluster/images.js';
+import { findDocker, TEST_IMAGE } from '../../harness/cluster/images.js';
 import { freePort } from '../../harness/cluster/nats-server.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
+import { button, details } from './page-parts.js';
 
 const httpPort = await freePort();
 const flags = ['--edge-ports', `${httpPort},${await freePort()}`];
@@ -165,3 +166,40 @@ on(
     t.deepEqual(await tab.accessibilityViolations(), []);
   },
 );
+
+on('a terminal says that a container is not running, and opens its log', async (t, cluster) => {
+  const crashing = [{ name: 'api', image: TEST_IMAGE, command: ['sh', '-c', 'echo no password; exit 1'] }];
+  const spec = { terminationGracePeriodSeconds: 0, containers: crashing };
+  await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'api', namespace: 'shop' }, spec });
+  await until(
+    () => cluster.get('/api/v1/namespaces/shop/pods/api'),
+    ({ status }) => status.containerStatuses?.[0].state.waiting?.reason === 'CrashLoopBackOff',
+  );
+  const tab = await cluster.admin();
+  await tab.go('/map?details=pods/shop/api');
+  await button(details(tab), 'Terminal').click();
+  const dock = tab.page.getByRole('region', { name: 'Logs and terminals' });
+  await dock.getByText('The container is not running').waitFor();
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await button(dock, 'Open log').click();
+  await dock.getByRole('log').getByText('no password').first().waitFor();
+});
+
+on('when a drain says that the node is drained, none of its containers runs', async (t, cluster) => {
+  const [{ metadata: node }] = (await cluster.get('/api/v1/nodes')).items;
+  const { items: pods } = await cluster.get('/api/v1/namespaces/shop/pods');
+  const uids: string[] = pods.map(({ metadata }: { metadata: { uid: string } }) => metadata.uid);
+  const { docker } = await findDocker();
+  const countRunning = async () =>
+    (await docker!.listContainers()).filter(({ Labels }) => Object.values(Labels).some((one) => uids.includes(one)))
+      .length;
+  t.true((await countRunning()) > 0);
+  const tab = await cluster.admin();
+  await tab.go(`/map?details=nodes/${node.name}`);
+  await button(details(tab), 'Drain').click();
+  const dialog = tab.page.getByRole('dialog');
+  await dialog.getByRole('checkbox', { name: /no controller will recreate.*shop\/web/ }).check();
+  await button(dialog, 'Drain').click();
+  await dialog.getByText('The node is drained').waitFor({ timeout: deadlineFor(60_000) });
+  t.is(await countRunning(), 0);
+});
