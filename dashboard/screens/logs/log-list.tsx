@@ -12,6 +12,7 @@ import {
   useState,
 } from 'react';
 import type { LogRow } from '../../../schemas/dashboard/log-timeline.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { Button } from '../../ui/button.js';
 import { plural } from '../../ui/text.js';
 import { LogRowView, type RowLook } from './log-row.js';
@@ -30,9 +31,25 @@ const WINDOW_ROWS = 3 * STEP_ROWS;
 /** The window moves when the reader is this close to its edge. */
 const EDGE_PIXELS = 300;
 
-export function LogList({ state, look, top }: { state: LogState; look: RowLook; top: ReactNode }): ReactElement {
+interface LogListProps {
+  readonly state: LogState;
+  readonly look: RowLook;
+  readonly top: ReactNode;
+  /** A row of an earlier search. The list opens at the same line, instead of at the newest. */
+  readonly startAt: LogRow | undefined;
+}
+
+/** Lines that a container wrote at once have the same time. */
+const isSameLine = (a: LogRow, b: LogRow): boolean => a.time === b.time && deepEqual(a.item, b.item);
+
+function pauseAround({ rows, received }: LogState, index: number): Paused {
+  return { rows, received, start: Math.max(0, index - STEP_ROWS), end: Math.min(rows.length, index + STEP_ROWS) };
+}
+
+export function LogList({ state, look, top, startAt }: LogListProps): ReactElement {
   const box = useRef<HTMLDivElement>(null);
-  const [paused, setPaused] = useState<Paused>();
+  const [startIndex] = useState(() => (startAt ? state.rows.findIndex((row) => isSameLine(row, startAt)) : -1));
+  const [paused, setPaused] = useState(startIndex < 0 ? undefined : pauseAround(state, startIndex));
   /** A visible row and its position, which are kept when the window moves. */
   const anchor = useRef<{ readonly element: Element; readonly top: number }>(undefined);
   const lastScrollTop = useRef(0);
@@ -47,6 +64,15 @@ export function LogList({ state, look, top }: { state: LogState; look: RowLook; 
     anchor.current = undefined;
     lastScrollTop.current = element.scrollTop;
   }, [paused, paused ? undefined : rows]);
+
+  useLayoutEffect(() => {
+    if (startIndex < 0) return;
+    const element = box.current!;
+    const row = element.querySelector(`[data-row="${rows[startIndex]!.id}"]`)!;
+    element.scrollTop +=
+      row.getBoundingClientRect().top - element.getBoundingClientRect().top - element.clientHeight / 2;
+    lastScrollTop.current = element.scrollTop;
+  }, []);
 
   // The dock can be resized, and a hidden tab loses its scroll position.
   useEffect(() => {

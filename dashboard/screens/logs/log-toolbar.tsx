@@ -3,13 +3,7 @@ import { IconButton } from '../../ui/button.js';
 import { Checkbox, SearchInput, Select } from '../../ui/inputs.js';
 import { toastError } from '../../ui/toast.js';
 import type { LogFilter } from './log-query.js';
-
-/** A container that the viewer knows of. `pod` is empty for one of a pod template. */
-export interface KnownContainer {
-  readonly pod: string;
-  readonly container: string;
-  readonly attempt: number;
-}
+import { type KnownContainer, runChoices } from './log-runs.js';
 
 interface LogToolbarProps {
   readonly filter: LogFilter;
@@ -24,22 +18,12 @@ interface LogToolbarProps {
 
 const TYPING_MS = 300;
 const CHOICES_MAX = 200;
-const RUNS_MAX = 10;
 /** Escaping doubles this at most, and the server takes 1,000 characters. */
 const SEARCH_LENGTH_MAX = 490;
 
 function choices(all: string, names: readonly string[], chosen: string): { value: string; label: string }[] {
   const distinct = [...new Set([chosen, ...names.toReversed()])].filter(Boolean).slice(0, CHOICES_MAX).sort();
   return [{ value: '', label: all }, ...distinct.map((name) => ({ value: name, label: name }))];
-}
-
-function runChoices(latest: number, chosen: string): { value: string; label: string }[] {
-  const recent = Array.from({ length: Math.min(RUNS_MAX, latest + 1) }, (_, back) => String(latest - back));
-  const runs = [...new Set([...recent, chosen])].filter(Boolean).map((value) => {
-    const role = ['Current run', 'Previous run'][latest - Number(value)] ?? 'Earlier run';
-    return { value, label: `${role} (${value === '0' ? 'first start' : `restart ${value}`})` };
-  });
-  return [{ value: '', label: 'All runs' }, ...runs];
 }
 
 export function LogToolbar({
@@ -65,7 +49,7 @@ export function LogToolbar({
     filter.container,
   );
   const own = known.filter((each) => each.pod === pod && [each.container, ''].includes(filter.container));
-  const latest = Math.max(0, ...own.map(({ attempt }) => attempt));
+  const runs = runChoices(own, filter.attempt);
   const save = (): void => {
     setSaving(true);
     void download()
@@ -97,13 +81,8 @@ export function LogToolbar({
           onChange={(container) => onFilter({ container, attempt: '' })}
         />
       )}
-      {pod && (latest > 0 || filter.attempt) && (
-        <Select
-          label="Run"
-          value={filter.attempt}
-          options={runChoices(latest, filter.attempt)}
-          onChange={(attempt) => onFilter({ attempt })}
-        />
+      {pod && runs.length > 0 && (
+        <Select label="Run" value={filter.attempt} options={runs} onChange={(attempt) => onFilter({ attempt })} />
       )}
       <Checkbox label="Raw JSON" value={isRaw} onChange={onRaw} />
       <IconButton icon="download" label="Download log" busy={isSaving} onClick={save} />

@@ -1,15 +1,19 @@
 /** The logs of pods or workloads, merged by time. New pods, restarted containers and deleted pods are included. */
 import { type ReactElement, useEffect, useMemo, useState } from 'react';
-import { timelineLimits } from '../../../schemas/dashboard/log-timeline.js';
+import { type LogRow, timelineLimits } from '../../../schemas/dashboard/log-timeline.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
+import { resources } from '../../data/resource.js';
+import { useObject } from '../../data/use-object.js';
 import { Button } from '../../ui/button.js';
 import { Empty, ErrorNotice, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { plural, Text } from '../../ui/text.js';
 import { downloadLogs } from './download-logs.js';
 import { LogList } from './log-list.js';
-import { type LogFilter, logPath, type LogScope, NO_FILTER } from './log-query.js';
+import { logPath, type LogScope, NO_FILTER } from './log-query.js';
 import { LOADING, type LogState, LogStream } from './log-stream.js';
-import { type KnownContainer, LogToolbar } from './log-toolbar.js';
+import { containersOf, type KnownContainer } from './log-runs.js';
+import { LogToolbar } from './log-toolbar.js';
+import type { LogFilterState } from './use-log-filter.js';
 import './logs.css';
 
 interface LogViewerProps {
@@ -18,18 +22,23 @@ interface LogViewerProps {
   readonly scopes: readonly LogScope[];
   /** Offered as choices even if they have logged nothing recently. */
   readonly containers?: readonly KnownContainer[];
-  readonly initial?: Partial<LogFilter>;
+  readonly filterState: LogFilterState;
 }
 
 const FIRST_LINES = 1_000;
 const KNOWN_MAX = 2_000;
 const NODES_NAMED_MAX = 5;
+const SEARCH_HINT =
+  'The search reads each line as the container wrote it, with its JSON syntax, escapes and color codes. Search for a single word, or choose Raw JSON to see the lines.';
 
-export function LogViewer({ name, scopes, containers = [], initial }: LogViewerProps): ReactElement {
-  const [filter, setFilter] = useState({ ...NO_FILTER, ...initial });
+export function LogViewer({ name, scopes, containers = [], filterState }: LogViewerProps): ReactElement {
+  const [filter, changeFilter] = filterState;
   const [isRaw, setRaw] = useState(false);
-  const [tail, setTail] = useState(FIRST_LINES);
   const paths = scopes.map((scope) => logPath(scope, filter));
+  /** Set once the reader has asked for older lines. The row was the first one of this search at that time. */
+  const [older, setOlder] = useState<{ readonly search: string; readonly before: LogRow }>();
+  const readingAt = older?.search === paths.join(' ') ? older.before : undefined;
+  const tail = readingAt ? timelineLimits.rows : FIRST_LINES;
   const key = `${tail} ${paths.join(' ')}`;
   const [published, setPublished] = useState({ key, state: LOADING });
   useEffect(() => {
@@ -39,8 +48,11 @@ export function LogViewer({ name, scopes, containers = [], initial }: LogViewerP
       setPublished((last) => ({ ...last, key: '' }));
     };
   }, [key]);
-  const state = published.key === key ? published.state : LOADING;
-  const known = [...containers, ...useSeenContainers(state)];
+  // The reader's place can be found only among all the older lines.
+  const isCurrent = published.key === key && !(readingAt && published.state.isLoading);
+  const state = isCurrent ? published.state : LOADING;
+  const chosenPod = useObject(filter.pod ? resources.pods : undefined, scopes[0]?.namespace, filter.pod).data;
+  const known = [...containers, ...(chosenPod ? containersOf(chosenPod) : []), ...useSeenContainers(state)];
   const onlyPod = scopes.length === 1 ? scopes[0]!.pod : undefined;
   const hasSidecars = [...Map.groupBy(known, ({ pod }) => pod)].some(
     ([pod, own]) => pod && new Set(own.map(({ container }) => container)).size > 1,
@@ -54,7 +66,7 @@ export function LogViewer({ name, scopes, containers = [], initial }: LogViewerP
   const top = state.hasOlder && (
     <div className="log-top">
       {tail === FIRST_LINES ? (
-        <Button size="small" onClick={() => setTail(timelineLimits.rows)}>
+        <Button size="small" onClick={() => setOlder({ search: paths.join(' '), before: state.rows[0]! })}>
           Load older lines
         </Button>
       ) : (
@@ -62,13 +74,13 @@ export function LogViewer({ name, scopes, containers = [], initial }: LogViewerP
       )}
     </div>
   );
-  const clear = <Button onClick={() => setFilter(NO_FILTER)}>Clear filters</Button>;
+  const clear = <Button onClick={() => changeFilter(NO_FILTER)}>Clear filters</Button>;
   const isFiltered = Boolean(filter.search || filter.pod || filter.container || filter.attempt);
   return (
     <div className="log-viewer" aria-busy={state.isLoading}>
       <LogToolbar
         filter={filter}
-        onFilter={(change) => setFilter((last) => ({ ...last, ...change }))}
+        onFilter={changeFilter}
         known={known}
         onlyPod={onlyPod}
         isRaw={isRaw}
@@ -78,14 +90,14 @@ export function LogViewer({ name, scopes, containers = [], initial }: LogViewerP
       {state.failures.length > 0 && <SilentNodes failures={state.failures} />}
       {state.error && state.rows.length > 0 && <ErrorNotice title="New lines may be missing" error={state.error} />}
       {state.rows.length > 0 ? (
-        <LogList key={key} state={state} look={look} top={top} />
+        <LogList key={key} state={state} look={look} top={top} startAt={readingAt} />
       ) : state.error ? (
         <ErrorState title="Could not read the log" error={state.error} />
       ) : state.isLoading ? (
         <Loading label="Searching" />
       ) : (
         <Empty icon="logs" title={isFiltered ? 'No lines match' : 'No lines yet'} action={isFiltered && clear}>
-          New lines appear here as they are written.
+          {filter.search ? SEARCH_HINT : 'New lines appear here as they are written.'}
         </Empty>
       )}
     </div>
