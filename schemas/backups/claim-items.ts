@@ -6,7 +6,7 @@ import { messageInAdvice } from '../text/advice-text.js';
 import { type ClaimBackup, summarizeBackup } from './claim-backup.js';
 import { isHostPathRecord } from './host-paths.js';
 import type { Coverage, InventoryItem, InventorySource } from './inventory.js';
-import { BACKUP_ACCEPT_GAP, BACKUP_METHOD, type VolumeBackupStatus } from './volume-backup.js';
+import { BACKUP_ACCEPT_GAP, BACKUP_METHOD, type VolumeBackupStatus, type VolumeSnapshot } from './volume-backup.js';
 import { acceptsGap } from './workload-needs.js';
 
 export const NOT_ENABLED: Coverage = {
@@ -39,7 +39,7 @@ export function coverageFrom(backup: ClaimBackup, namespace: string, acceptance:
 function coverageOfUnbound(claim: KubeObject['metadata'], namespaces: readonly KubeObject[]): Coverage {
   const namespace = namespaces.find(({ metadata }) => metadata.name === claim.namespace);
   if (!namespace || !isFederated(namespace.metadata) || claim.annotations?.[HUB_ONLY_ANNOTATION] === 'true')
-    return { state: 'Pending', message: 'it has no volume yet' };
+    return { state: 'Empty', message: 'it has no volume yet' };
   if (acceptsGap(namespace, { name: claim.name, mountPaths: [] })) return { state: 'Accepted', message: IN_MEMBERS };
   const fix = `enable backups in each member, and accept the gap with \`kubectl annotate namespace ${namespace.metadata.name} '${BACKUP_ACCEPT_GAP}=*'\``;
   return { state: 'Uncovered', message: IN_MEMBERS, fix };
@@ -85,6 +85,23 @@ export function claimItems(source: InventorySource): InventoryItem[] {
       record: name,
       ...coverageOfClaim(source, claim, volumes.get(uid), records.get(keyOfObject(claim))),
     };
+  });
+}
+
+export interface DeletedClaim {
+  readonly namespace: string;
+  readonly name: string;
+  readonly last: VolumeSnapshot;
+}
+
+/** The claims that no longer exist, but have a snapshot that can be restored. */
+export function findDeletedClaims(source: Pick<InventorySource, 'claims' | 'records' | 'policy'>): DeletedClaim[] {
+  const existing = new Set(source.claims.map(keyOfObject));
+  return source.records.flatMap((record) => {
+    const { namespace = '', name } = record.metadata;
+    if (existing.has(keyOfObject(record)) || isHostPathRecord(name)) return [];
+    const { last } = summarizeBackup(undefined, record.status, source.policy?.spec.targetId);
+    return last ? [{ namespace, name, last }] : [];
   });
 }
 

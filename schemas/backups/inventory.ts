@@ -32,10 +32,11 @@ export const WORKLOAD_TYPES = [
  * - `Pending`: no backup has it yet, but the next one will.
  * - `Failed`: its last backup failed. An older one may exist.
  * - `Uncovered`: no backup will have it until the user acts.
+ * - `Empty`: a claim that has no volume yet, and so no data.
  * - `Accepted`: the user has accepted that no backup has it.
  * - `ReadOnly`: a bind mount that no container changes. It comes from the project or the machine.
  */
-export type CoverageState = 'Covered' | 'Pending' | 'Failed' | 'Uncovered' | 'Accepted' | 'ReadOnly';
+export type CoverageState = 'Covered' | 'Pending' | 'Failed' | 'Uncovered' | 'Empty' | 'Accepted' | 'ReadOnly';
 
 export interface Coverage {
   readonly state: CoverageState;

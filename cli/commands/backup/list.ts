@@ -22,6 +22,7 @@ const STATUSES: Readonly<Record<CoverageState, string>> = {
   Pending: 'NoBackup',
   Failed: 'Failed',
   Uncovered: 'NotCovered',
+  Empty: 'NotCovered',
   Accepted: 'Skipped',
   ReadOnly: 'ReadOnly',
 };

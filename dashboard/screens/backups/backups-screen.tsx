@@ -10,6 +10,7 @@ import { Stat, Stats } from '../../ui/card.js';
 import { Page } from '../../ui/page.js';
 import { ErrorNotice, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { plural, Text } from '../../ui/text.js';
+import { DeletedClaimsCard } from './deleted-claims-card.js';
 import { InventoryCards, isCovered } from './inventory-cards.js';
 import { Advice, PolicyCard, PolicyNotices } from './policy-card.js';
 import { useInventory } from './use-inventory.js';
@@ -77,7 +78,7 @@ function Figures({ items }: { items: readonly InventoryItem[] }): ReactElement {
 
 export function BackupsScreen(): ReactElement {
   const selected = useNamespaces();
-  const { items, error, policy, incomplete } = useInventory(selected);
+  const { items, deletedClaims, error, policy, incomplete } = useInventory(selected);
   const findSize = useClaimSizes(true, selected);
   return (
     <Page title="Backups" description="What a restore would bring back, and what it would not.">
@@ -91,6 +92,7 @@ export function BackupsScreen(): ReactElement {
       {!items && (error ? <ErrorState error={error} /> : <Loading />)}
       {items && items.length > 0 && <Figures items={items} />}
       {items && <InventoryCards items={items} findSize={findSize} />}
+      {deletedClaims.length > 0 && <DeletedClaimsCard claims={deletedClaims} />}
       {policy && <PolicyCard policy={policy} />}
       {items && policy === undefined && (
         <Notice>Only administrators see whether backups are enabled, their policy, and Released volumes.</Notice>

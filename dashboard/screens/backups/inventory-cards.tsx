@@ -1,13 +1,14 @@
 /** The inventory's items in three tables: what is at risk, what is covered, and what is left out on purpose. */
-import { Fragment, type ReactElement } from 'react';
+import type { ReactElement } from 'react';
 import { type CoverageState, type InventoryItem, isAtRisk, labelOf } from '../../../schemas/backups/inventory.js';
 import { type FindSize, UsedCell } from '../../details/claim-usage.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';
+import { Sentence } from '../../ui/sentence.js';
 import { Empty } from '../../ui/states.js';
 import { Status, type Tone } from '../../ui/status.js';
 import type { Column } from '../../ui/table.js';
-import { Text, visibleText } from '../../ui/text.js';
+import { Text } from '../../ui/text.js';
 import { PagedCard } from '../paged-card.js';
 
 const STATES: Readonly<Record<CoverageState, readonly [string, Tone]>> = {
@@ -15,6 +16,7 @@ const STATES: Readonly<Record<CoverageState, readonly [string, Tone]>> = {
   Pending: ['No backup yet', 'warning'],
   Failed: ['Failed', 'error'],
   Uncovered: ['Not covered', 'warning'],
+  Empty: ['No data yet', 'neutral'],
   Accepted: ['Accepted', 'neutral'],
   ReadOnly: ['Read-only', 'neutral'],
 };
@@ -43,28 +45,25 @@ function DataCell({ item: { kind, namespace, name, objects } }: { item: Inventor
   );
 }
 
-/** Sets the words between backticks as code. */
-function Sentence({ text }: { text: string }): ReactElement {
-  const parts = visibleText(text).split('`');
-  return (
-    <p className="backups-sentence">
-      {parts.map((part, index) => (
-        <Fragment key={index}>{index % 2 === 1 ? <code>{part}</code> : part}</Fragment>
-      ))}
-    </p>
-  );
-}
-
-function StateCell({ item: { state, message, fix } }: { item: InventoryItem }): ReactElement {
+function StateCell({ item: { state, message, fix, last } }: { item: InventoryItem }): ReactElement {
   const [label, tone] = STATES[state];
   return (
     <div className="backups-state">
       <Status tone={tone}>{label}</Status>
-      {message && <Sentence text={message} />}
+      {message && (
+        <p className="backups-sentence">
+          <Sentence text={message} />
+        </p>
+      )}
       {fix && (
-        <div className="secondary small">
+        <p className="backups-sentence secondary small">
           <Sentence text={fix} />
-        </div>
+        </p>
+      )}
+      {last && (
+        <p className="narrow-only secondary small">
+          Last backup <Age time={last.time} ago />
+        </p>
       )}
     </div>
   );

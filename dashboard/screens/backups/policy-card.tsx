@@ -1,6 +1,7 @@
 /** Whether backups run, where they go, and for how long they are kept. */
 import type { ReactElement } from 'react';
 import type { BackupPolicy, Retention } from '../../../schemas/backups/backup-policy.js';
+import { messageInAdvice } from '../../../schemas/text/advice-text.js';
 import { Age } from '../../ui/age.js';
 import { Card } from '../../ui/card.js';
 import { CommandLine } from '../../ui/code.js';
@@ -20,7 +21,7 @@ export function Advice({ tone, title, text, command }: AdviceProps): ReactElemen
   return (
     <Notice tone={tone} title={<Text>{title}</Text>}>
       <p className="backups-sentence">
-        <Text>{text}</Text>
+        <Text>{messageInAdvice(text)}</Text>
       </p>
       <div className="backups-command">
         <CommandLine command={command} />

@@ -1,6 +1,7 @@
 /** Feeds the inventory with the lists that the user may read. */
 import { useMemo } from 'react';
 import { BACKUP_GROUP, type BackupPolicy, POLICY_NAME } from '../../../schemas/backups/backup-policy.js';
+import { type DeletedClaim, findDeletedClaims } from '../../../schemas/backups/claim-items.js';
 import { type InventoryItem, takeInventory, WORKLOAD_TYPES } from '../../../schemas/backups/inventory.js';
 import type { VolumeBackup } from '../../../schemas/backups/volume-backup.js';
 import type { ApiError } from '../../api/api-error.js';
@@ -13,6 +14,7 @@ import type { ObjectList } from '../../data/watched-list.js';
 export interface Inventory {
   /** Undefined while loading, and after an error. */
   readonly items: readonly InventoryItem[] | undefined;
+  readonly deletedClaims: readonly DeletedClaim[];
   readonly error: ApiError | undefined;
   /** Null if backups are not enabled, and undefined if the user may not know. */
   readonly policy: BackupPolicy | null | undefined;
@@ -62,5 +64,10 @@ export function useInventory(selected: readonly string[]): Inventory {
     ...named.filter(([, list]) => list.data?.isTruncated).map(([resource]) => resource),
     ...WORKLOADS.filter((_, index) => workloads[index]!.data?.isTruncated !== false),
   ];
-  return { items, error, policy, incomplete: isReady ? incomplete.map(({ plural }) => plural) : [] };
+  // In a truncated list, a claim that exists would look deleted.
+  const hasAllClaims = isReady && claims.data?.isTruncated === false;
+  const deletedClaims = hasAllClaims
+    ? findDeletedClaims({ policy, claims: itemsOf(claims), records: itemsOf(records) })
+    : [];
+  return { items, deletedClaims, error, policy, incomplete: isReady ? incomplete.map(({ plural }) => plural) : [] };
 }

@@ -6,7 +6,7 @@ const API = '/apis/backup.troupe.dev/v1';
 const TARGET_ID = 'a'.repeat(64);
 const snapshot = { targetId: TARGET_ID, time: '2020-01-01T03:00:00Z', method: 'Pause', bytes: 350 * 2 ** 20 };
 const RECORDS = {
-  db: { result: 'BackedUp', snapshots: [snapshot] },
+  db: { result: 'BackedUp' },
   uploads: { result: 'Failed', message: 'node <b>m2</b> is not ready' },
 };
 
@@ -70,7 +70,9 @@ on('an administrator sees the policy, its failure, and the age of what is covere
   for (const [name, status] of Object.entries(RECORDS)) {
     const { metadata } = await cluster.get(`/api/v1/namespaces/shop/persistentvolumeclaims/${name}`);
     await cluster.apply({ ...type, kind: 'VolumeBackup', metadata: { namespace: 'shop', name } });
-    await setStatus(cluster, `namespaces/shop/volumebackups/${name}`, { claimUid: metadata.uid, ...status });
+    const claimUid = metadata.uid;
+    const snapshots = [{ ...snapshot, claimUid }];
+    await setStatus(cluster, `namespaces/shop/volumebackups/${name}`, { claimUid, snapshots, ...status });
   }
   const tab = await cluster.admin();
   await tab.go('/backups');
@@ -95,5 +97,27 @@ on("a namespace's user sees only that namespace's data, also on a phone", async 
   await tab.page.getByRole('region', { name: 'Covered' }).getByRole('link', { name: 'db' }).waitFor();
   await tab.page.getByText('Only administrators see whether backups are enabled').waitFor();
   t.notRegex(await tab.page.getByRole('main').innerText(), /ledger|\/mnt\/nas|Items may be missing/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+});
+
+on("on a phone, a failed claim's row has the age of its last good backup", async (t, cluster) => {
+  const tab = await cluster.editor('shop');
+  await tab.page.setViewportSize(screenSizes.phone);
+  await tab.go('/backups');
+  const row = tab.page.getByRole('region', { name: 'At risk' }).getByRole('row', { name: /uploads/ });
+  t.regex(await row.innerText(), /Last backup \d+d ago/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+});
+
+on('a claim without a volume is not at risk, and a deleted one is listed with its restore', async (t, cluster) => {
+  const { spec, ...unbound } = aClaim('shop', 'unbound');
+  await cluster.apply({ ...unbound, spec: { ...spec, volumeName: undefined, storageClassName: '' } });
+  await cluster.api('DELETE', '/api/v1/namespaces/shop/persistentvolumeclaims/db');
+  const tab = await cluster.editor('shop');
+  const region = (name: string) => tab.page.getByRole('region', { name });
+  await region('Left out').getByText('No data yet').waitFor();
+  await region('Deleted claims').getByText('troupe volume restore shop/db').waitFor();
+  await region('Deleted claims').locator('time[datetime^="2020"]').waitFor();
+  await region('Deleted claims').scrollIntoViewIfNeeded();
   t.deepEqual(await tab.accessibilityViolations(), []);
 });
