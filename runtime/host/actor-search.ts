@@ -23,7 +23,17 @@ export function searchActors(
     const report = reports.actor(address);
     if (report.kind === 'elsewhere' || report.state === 'absent') continue;
     const { kind, shard, epoch, waiting, restarts, lastError } = report;
-    actors.push({ address, kind, host: report.host, shard, epoch, waiting, restarts, lastError, isDown: false });
+    actors.push({
+      address,
+      kind,
+      host: report.host,
+      shard,
+      epoch,
+      waiting,
+      restarts,
+      lastError,
+      isDown: !report.isLiving,
+    });
   }
   return { actors: actors.slice(0, limit), hasMore: actors.length > limit };
 }

@@ -46,7 +46,7 @@ export class AdminFaults {
     if (!states) return this.#done(false, address);
     this.transitions?.record(address, 'killed');
     await this.host.resources.crash(kind, slot, name, new InjectedFaultError());
-    this.transitions?.record(address, 'restarted');
+    this.transitions?.record(address, 'restarted', 'it is idle until its next message');
     // In the embedded cluster, a resource actor holds nothing but its last commit.
     const detail = states.reload ? 'killed, and its state reloaded' : 'killed; it continues from its last commit';
     return this.#done(true, address, detail);

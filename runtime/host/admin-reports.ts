@@ -131,9 +131,9 @@ export class AdminReports {
 
   workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
-    return controllers.stats(type, slot).map(({ name, depth, lastError }) => ({
+    return controllers.stats(type, slot).map(({ name, backlog, lastError }) => ({
       address: name,
-      waiting: depth,
+      waiting: backlog,
       restarts: controllers.restartCount(name, slot),
       lastError,
     }));

@@ -25,6 +25,8 @@ export interface ControllerStats {
   readonly name: string;
   /** The number of keys in the work queue. */
   readonly depth: number;
+  /** Those of them that are not delayed. */
+  readonly backlog: number;
   readonly runs: number;
   readonly lastError: string | undefined;
 }

@@ -86,6 +86,10 @@ export class ControllerRunner {
     return this.#queue.depth;
   }
 
+  get backlog(): number {
+    return this.#queue.backlog;
+  }
+
   get runs(): number {
     return this.#runs;
   }

@@ -47,6 +47,11 @@ export class WorkQueue {
     return this.#ready.size + this.#running.size + this.#delayed.size;
   }
 
+  /** The number of keys that are waiting or running. Unlike delayed keys, an idle controller has none. */
+  get backlog(): number {
+    return this.#ready.size + this.#running.size;
+  }
+
   add(key: ObjectKey): void {
     if (this.#stopped) return;
     if (this.#running.has(key)) {

@@ -42,7 +42,13 @@ export class ControllerRunners {
         views.close();
       },
       stats: () =>
-        runners.map(({ controller: { name }, depth, runs, lastError }) => ({ name, depth, runs, lastError })),
+        runners.map(({ controller: { name }, depth, backlog, runs, lastError }) => ({
+          name,
+          depth,
+          backlog,
+          runs,
+          lastError,
+        })),
     };
   }
 

@@ -31,7 +31,10 @@ const COLUMNS: readonly Column<ActorRow>[] = [
   { header: 'Epoch', cell: ({ epoch }) => epoch, align: 'right', wide: true, width: 64 },
   { header: 'Waiting', cell: ({ waiting }) => <Count value={waiting} />, align: 'right', wide: true, width: 72 },
   { header: 'Restarts', cell: ({ restarts }) => <Count value={restarts} />, align: 'right', width: 72 },
-  {
+];
+
+function killColumn(rows: readonly ActorRow[]): Column<ActorRow> {
+  return {
     header: '',
     align: 'right',
     width: 64,
@@ -43,12 +46,26 @@ const COLUMNS: readonly Column<ActorRow>[] = [
         variant="ghost"
         aria-label={`Kill ${visibleText(actor.address)}`}
         disabledReason={killBlocker(actor)}
+        confirm={confirmSeveralHosts(actor, rows)}
       >
         Kill
       </KillButton>
     ),
-  },
-];
+  };
+}
+
+/** A controller has a row for each host that runs some of its shards, but only one address. */
+function confirmSeveralHosts(
+  { address }: ActorRow,
+  rows: readonly ActorRow[],
+): { title: string; body: string } | undefined {
+  const hosts = rows.filter((row) => row.address === address).map(({ host }) => visibleText(host));
+  if (hosts.length < 2) return undefined;
+  return {
+    title: `Kill ${visibleText(address)} on ${hosts.length} hosts?`,
+    body: `This controller runs on ${hosts.join(', ')}. It is killed, and starts again, on all of them.`,
+  };
+}
 
 export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElement {
   const [typed, setTyped] = useQueryParam('search');
@@ -59,6 +76,7 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
   }, [typed]);
   const path = withQuery('/troupe/v1/actors', { search, limit: LIMIT, watch: true });
   const { data, error } = usePreviousWhileLoading(useItems<ActorItem>(path), 'actors');
+  const rows = itemsOf(data, 'actor').sort(compareActors);
   if (error?.code === 403)
     return (
       <Card title="Running actors">
@@ -82,8 +100,8 @@ export function ActorTable({ showsHosts }: { showsHosts: boolean }): ReactElemen
       {data ? (
         <Table
           label="Actors"
-          columns={COLUMNS.filter(({ header }) => showsHosts || header !== 'Host')}
-          rows={itemsOf(data, 'actor').sort(compareActors)}
+          columns={[...COLUMNS.filter(({ header }) => showsHosts || header !== 'Host'), killColumn(rows)]}
+          rows={rows}
           rowKey={({ host, address }) => `${host} ${address}`}
           empty={
             data.error ? (
@@ -114,9 +132,10 @@ function State({ actor: { address, isDown } }: { actor: ActorRow }): ReactElemen
   return isAgent(address) ? <Status tone="warning">No response</Status> : <Status tone="neutral">Idle</Status>;
 }
 
-function killBlocker({ address, isDown, isUnkillable }: ActorRow): string | undefined {
+function killBlocker({ address, kind, isDown, isUnkillable }: ActorRow): string | undefined {
   if (isUnkillable) return 'This node runs an earlier release, whose agent is not an actor.';
-  if (!isDown) return undefined;
+  // The actor of an object runs only while it has a message, and a kill also discards its state in memory.
+  if (!isDown || kind === 'resource') return undefined;
   return isAgent(address)
     ? 'This agent is not running, or cannot be reached.'
     : 'This actor is not running. Its next message starts it.';

@@ -52,7 +52,18 @@ on('an administrator kills an actor by keyboard, and sees it recover while the p
   await page.getByRole('searchbox', { name: 'Search actors' }).fill('onerror');
   await tab.pressOn(page.getByRole('button', { name: /^Kill clusterroles/, disabled: false }));
   await recovery.getByText('<img src=x onerror=alert(1)>‹U+202E›gnp').waitFor();
+  await recovery.getByText('it is idle until its next message').waitFor();
+  await page
+    .getByRole('row', { name: /^clusterroles/ })
+    .getByText('Idle')
+    .waitFor();
   t.deepEqual(await tab.accessibilityViolations(), []);
+});
+
+on("an idle cluster has no waiting messages, although controllers' timers run", async (t, cluster) => {
+  const { page } = await cluster.admin();
+  const figures = () => page.getByRole('main').innerText();
+  t.truthy(await until(figures, (text) => /Waiting messages\s+0\s/.test(text)));
 });
 
 on(
@@ -113,7 +124,10 @@ async function startShopExperiment(t: ExecutionContext, cluster: DashboardCluste
       { ready: 'deployment/web', tolerate: '30m', timeout: '1m' },
       { name: 'the shop responds', http, tolerate, timeout: '1m' },
     ],
-    steps: [{ after: '1s', do: 'kill pod web-*' }],
+    steps: [
+      { after: '1s', do: 'kill pod web-*' },
+      { after: '25m', do: 'kill pod web-*' },
+    ],
   };
   return { shop, ...(await startExperiment(t, cluster, plan)) };
 }
@@ -133,6 +147,8 @@ on("an experiment's timeline shows its steps and what its checks saw, while it r
   shop.status = 200;
   await header.getByText('Failed').waitFor();
   t.deepEqual(await exited, [1, null]);
+  await page.getByText(/The last step before the failure was kill pod/).waitFor();
+  await page.getByText(/The run ended early, and left out \d+ steps?: kill pod/).waitFor();
   t.regex(await history.innerText(), /Passed[^]*Failed for .*: the response had status 503[^]*Passed/);
   t.regex(await page.getByRole('region', { name: 'Timeline' }).innerText(), /the shop responds\s+Broken, tolerates 2/);
   t.deepEqual(await tab.accessibilityViolations(), []);

@@ -34,6 +34,14 @@ function settledShards({ reports }: HostsSnapshot, name: string): number | undef
   const tab = await (await DashboardTab.open(browser)).logIn(link.url);
   const { page } = tab;
   await tab.go('/actors');
+  await page.getByRole('searchbox', { name: 'Search actors' }).fill('deployment-controller');
+  const kill = page.getByRole('button', { name: 'Kill deployment-controller', disabled: false });
+  await kill.nth(1).click();
+  const question = page.getByRole('dialog', { name: 'Kill deployment-controller on 2 hosts?' });
+  await question.getByText(/runs on host-\d, host-\d/).waitFor();
+  t.deepEqual(await tab.accessibilityViolations(), []);
+  await question.getByRole('button', { name: 'Cancel' }).click();
+
   const doomed = page.getByRole('region', { name: 'Host host-2' });
   await doomed.getByRole('button', { name: 'Kill host', disabled: false }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Kill host' }).click();
