@@ -8,8 +8,9 @@ export const experimentRecordLimits = {
   /** The default and the largest value of `--keep-records`, which counts per namespace. */
   recordsDefault: 10,
   recordsMax: 100,
-  /** With these three, a record fits into a ConfigMap even if JSON escapes every character. */
+  /** With these four, a record fits into a ConfigMap even if JSON escapes every character. */
   stepsMax: 300,
+  unrunActionsMax: 5,
   /** Shared equally by the checks. */
   spansMax: 300,
   textLengthMax: 160,
@@ -39,6 +40,10 @@ export interface ExperimentRecord {
   readonly steps: readonly RecordedStep[];
   /** The number of later steps that did not fit. */
   readonly omittedSteps: number;
+  /** The number of scheduled steps that never ran, because the run ended early. */
+  readonly unrunSteps?: number | undefined;
+  /** The first few different actions among them. */
+  readonly unrunActions?: readonly string[] | undefined;
   readonly checks: readonly RecordedCheck[];
 }
 

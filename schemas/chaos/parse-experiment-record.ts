@@ -10,7 +10,7 @@ import {
 
 type Test = (value: unknown) => boolean;
 
-const { stepsMax, spansMax } = experimentRecordLimits;
+const { stepsMax, spansMax, unrunActionsMax } = experimentRecordLimits;
 
 const isText: Test = (value) => typeof value === 'string';
 const isBoolean: Test = (value) => typeof value === 'boolean';
@@ -67,6 +67,8 @@ const isRecord = objectOf<ExperimentRecord>({
   reason: optional(isText),
   steps: listOf(isStep, stepsMax),
   omittedSteps: isAmount,
+  unrunSteps: optional(isAmount),
+  unrunActions: optional(listOf(isText, unrunActionsMax)),
   checks: listOf(isCheck, spansMax),
 });
 

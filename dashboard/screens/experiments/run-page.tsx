@@ -9,6 +9,7 @@ import { Page } from '../../ui/page.js';
 import { ErrorState, Loading, Notice } from '../../ui/states.js';
 import { Status } from '../../ui/status.js';
 import { Text } from '../../ui/text.js';
+import { FailureContext } from './failure-context.js';
 import { HistoryCard } from './history-card.js';
 import { type Run, RUN_STATES, type RunState, stateOf, titleOf, toRun } from './run.js';
 import { TimelineCard } from './timeline-card.js';
@@ -33,7 +34,7 @@ export function RunPage({ namespace, name }: { namespace: string; name: string }
       status={<Status tone={RUN_STATES[state].tone}>{RUN_STATES[state].text}</Status>}
       description={<Origin run={run} />}
     >
-      <Explanation state={state} reason={run.record?.reason} />
+      <Explanation state={state} record={run.record} />
       {run.record && <TimelineCard record={run.record} state={state} />}
       {run.record && <HistoryCard record={run.record} />}
     </Page>
@@ -52,7 +53,7 @@ function Origin({ run: { namespace, name, createdAtMs, record } }: { run: Run })
   );
 }
 
-function Explanation({ state, reason }: { state: RunState; reason: string | undefined }): ReactElement {
+function Explanation({ state, record }: { state: RunState; record: Run['record'] }): ReactElement {
   return (
     <>
       {state === 'unreadable' && (
@@ -65,14 +66,15 @@ function Explanation({ state, reason }: { state: RunState; reason: string | unde
           It was killed, or cannot reach the API. The timeline ends at its last report, and faults expire on their own.
         </Notice>
       )}
-      {reason && (
+      {record?.reason && (
         <Notice
           tone={state === 'not started' ? 'warning' : 'error'}
           title={state === 'not started' ? 'No fault was injected' : 'The experiment failed'}
         >
           <span className="wrap">
-            <Text>{reason}</Text>
+            <Text>{record.reason}</Text>
           </span>
+          <FailureContext record={record} />
         </Notice>
       )}
     </>

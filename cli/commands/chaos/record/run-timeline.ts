@@ -8,7 +8,7 @@ import {
   type RecordedStep,
 } from '../../../../schemas/chaos/experiment-record.js';
 import { truncate } from '../../../../schemas/text/truncate.js';
-import { actionDurationMs } from '../actions.js';
+import { actionDurationMs, actionText } from '../actions.js';
 import type { ScheduledFault } from '../plan.js';
 import type { FaultRecord } from '../report.js';
 import type { Probe, SteadyStateResult } from '../steady-state/monitor.js';
@@ -28,7 +28,7 @@ interface FaultPhase {
   readonly done: readonly FaultRecord[];
 }
 
-const { stepsMax, spansMax, textLengthMax, reasonLengthMax } = experimentRecordLimits;
+const { stepsMax, unrunActionsMax, spansMax, textLengthMax, reasonLengthMax } = experimentRecordLimits;
 /** A busy machine delays a sample. If it is later than this, some were left out, or the command was suspended. */
 const lateSampleMsMax = 1_000;
 
@@ -97,6 +97,7 @@ export class RunTimeline {
       reason: reason && truncate(reason, reasonLengthMax),
       steps: faults?.done.slice(0, stepsMax).map((fault, index) => toStep(faults, fault, index)) ?? [],
       omittedSteps: Math.max(0, (faults?.done.length ?? 0) - stepsMax),
+      ...(faults?.toMs !== undefined && describeUnrun(faults)),
       checks: this.probes.map((probe) => toCheck(probe, this.#sampled.get(probe))),
     };
   }
@@ -104,6 +105,13 @@ export class RunTimeline {
   #sinceStart(timeMs = this.clock.monotonic()): number {
     return Math.max(0, Math.round(timeMs - this.#startMs));
   }
+}
+
+function describeUnrun({ schedule, done }: FaultPhase): Pick<ExperimentRecord, 'unrunSteps' | 'unrunActions'> {
+  const unrun = schedule.slice(done.length);
+  if (unrun.length === 0) return {};
+  const actions = new Set(unrun.map(({ action }) => actionText(action)));
+  return { unrunSteps: unrun.length, unrunActions: [...actions].slice(0, unrunActionsMax).map(shorten) };
 }
 
 function toCheck({ name, tolerateMs }: Probe, sampled: SampledCheck | undefined): RecordedCheck {
