@@ -76,6 +76,16 @@ export const fleetChecks: readonly Check[] = [
     short: { minutes: 3, args: ['--match=promise 8*', '--match=a single node*'] },
   },
   {
+    name: 'dashboard-fleet',
+    about: 'The dashboard in Chromium on a lab fleet with a site: Machines, Sites, and Backups with a real S3 server',
+    run: tests('--timeout=15m', 'test/checks/fleet/dashboard/fleet-screens.test.ts'),
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: [...CLUSTER_PROGRAMS, 'chromium', 'restic', 'weed', 'etcd'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['dashboard/screens/backups', 'dashboard/screens/cluster'],
+    minutes: 3,
+  },
+  {
     name: 'postgres-operator',
     about:
       "CloudNativePG with three synchronous instances keeps every acknowledged row through an `upgrade` from the last release, and a `power-failure` and a `drain` of the primary's machine",

@@ -42,14 +42,17 @@ export async function createThreeControlPlaneNodes({ machines, isCloud }: BareLa
   });
 }
 
-/** Returns a client outside the lab that reaches the API on whichever machine serves it. */
-export async function clientOf({ directory, network, machines }: BareLab): Promise<ClusterClient> {
+/** Writes an administrator's kubeconfig that reaches the API from outside the lab, on whichever machine serves it. */
+export function kubeconfigOf({ directory, network, machines }: BareLab): string {
   const text = readFileSync(machines[0]!.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
   const kubeconfig = path.join(directory, 'admin.kubeconfig');
   const server = `server: https://127.0.0.1:${network.apiPort}`;
   writeFileSync(kubeconfig, text.replace(/server: \S+/, server), { mode: 0o600 });
-  return ClusterClient.connect({ kubeconfig }, { retry: 'never' });
+  return kubeconfig;
 }
+
+export const clientOf = (lab: BareLab): Promise<ClusterClient> =>
+  ClusterClient.connect({ kubeconfig: kubeconfigOf(lab) }, { retry: 'never' });
 
 /** Waits until the machine's log since power-on matches `words`. */
 export async function waitForLog(machine: LabMachine, words: RegExp): Promise<void> {

@@ -34,7 +34,10 @@ export class S3Server {
   ) {
     this.url = `http://${options.address}:${ports[0]}`;
     this.target = `s3:${this.url}/backups`;
-    const { AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey } = this.credentials;
+    this.#allow(this.credentials.AWS_ACCESS_KEY_ID, this.credentials.AWS_SECRET_ACCESS_KEY);
+  }
+
+  #allow(accessKey: string, secretKey: string): void {
     const identity = {
       name: 'backups',
       credentials: [{ accessKey, secretKey }],
@@ -83,6 +86,12 @@ export class S3Server {
         if (awaited.size === 0) resolve();
       });
     });
+  }
+
+  /** Restarts the server, which then refuses `credentials`. */
+  revokeCredentials(): Promise<void> {
+    this.#allow(randomBytes(10).toString('hex'), randomBytes(20).toString('hex'));
+    return this.restart();
   }
 
   /** The server accepts connections, but answers nothing. */
