@@ -143,7 +143,9 @@ function NodeButtons({ target, size }: Props): ReactElement {
         icon="logout"
         needs={mayDrain}
         command={kubectl(['drain', name, '--ignore-daemonsets'])}
-        run={() => showDialog((close) => <DrainDialog node={name} onClose={close} />)}
+        run={() =>
+          showDialog((close) => <DrainDialog node={name} nodeUid={target.object.metadata.uid} onClose={close} />)
+        }
       >
         Drain
       </ActionButton>

@@ -9,6 +9,7 @@ import { plural, Text } from '../ui/text.js';
 import { toast } from '../ui/toast.js';
 import { patchSpec } from './change-object.js';
 import { ConfirmDialog } from './confirm-dialog.js';
+import { HelmNotice } from './helm-notice.js';
 import { kubectl } from './kubectl.js';
 import { argumentOf, pathOf, refOfTarget, type Target } from './target.js';
 
@@ -58,6 +59,9 @@ export function ScaleDialog({ target, onClose }: { target: Target; onClose: () =
         data-autofocus
       />
       {replicas === 0 && current > 0 && <Notice tone="warning">With no replicas, all pods stop.</Notice>}
+      <HelmNotice object={target.object} onLeave={onClose}>
+        Change the release's values instead
+      </HelmNotice>
       {autoscaler && (
         <Notice tone="warning">
           The HorizontalPodAutoscaler <Text>{autoscaler.metadata.name}</Text> also sets this number, and may change it

@@ -116,6 +116,9 @@ function RollbackDialog({ target, command, hasStopped, onClose }: Props): ReactE
   );
 }
 
+/** Kubernetes cannot restore a finished Job without running it. */
+const NOT_RUN_AGAIN = 'not run again, and not listed until the next deployment';
+
 function Changes({ plan: { deployedAt, services, restored } }: { plan: RollbackPlan }): ReactElement {
   const imagesOf = (name: string): string => {
     const { live, object } = restored.find((one) => isWorkload(one.object) && serviceOf(one.object) === name) ?? {};
@@ -123,7 +126,7 @@ function Changes({ plan: { deployedAt, services, restored } }: { plan: RollbackP
   };
   const columns: Column<RolledBackService>[] = [
     { header: 'Service', cell: ({ name }) => <Text>{name}</Text> },
-    { header: 'Will be', cell: ({ change }) => change },
+    { header: 'Will be', cell: ({ change }) => (change === 'not run again' ? NOT_RUN_AGAIN : change) },
     {
       header: 'Image',
       cell: ({ name }) => (

@@ -13,10 +13,15 @@ export function namesText({ nodes, names }: { readonly nodes: number; readonly n
 
 export function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
   const lacks = hurdles.filter(({ kind }) => kind === 'resource');
-  const room = lacks.map(({ what }) => `${amountText(what, lacking[what] ?? 0)} more ${what}`);
+  const room = lacks.map(({ what }) => `${lackText(what, lacking[what] ?? 0)} more ${what}`);
   const nearest = room.length > 0 && nodes > 1 ? ' (on the first node; the others may need more)' : '';
   const others = hurdles.filter(({ kind }) => kind !== 'resource').map(describeBlocker);
   return [...others, ...(room.length > 0 ? [`${room.join(', ')}${nearest}`] : [])].join(' + ');
+}
+
+/** Whole cores are easier to compare with a request than thousands of millicores. */
+function lackText(resource: string, amount: number): string {
+  return resource === 'cpu' && amount >= 1_000 ? String(amount / 1_000) : amountText(resource, amount);
 }
 
 const NO_DEVICES = 'cannot allocate all claims';
@@ -41,6 +46,7 @@ function describeBlocker({ kind, what }: Hurdle): string {
 
 /** Remedies by Kubernetes' failure reason. The first match applies. */
 const rules: readonly (readonly [RegExp, string])[] = [
+  [/unbound immediate PersistentVolumeClaims/, "a volume for each of the pod's claims (see the claims' events)"],
   [/missing required label/, "the label that the pod's topologySpreadConstraints name as topologyKey"],
   [
     /topology spread/,

@@ -20,6 +20,7 @@ export interface Revision {
   readonly pods: { readonly wanted: number; readonly existing: number; readonly ready: number } | undefined;
 }
 
+const CHANGE_CAUSE = 'kubernetes.io/change-cause';
 const REVISION = 'deployment.kubernetes.io/revision';
 /** The annotations that describe one object rather than the revision. */
 const OWN_ANNOTATION =
@@ -27,7 +28,7 @@ const OWN_ANNOTATION =
 
 function toRevision(source: ReplicaSet | ControllerRevision): Omit<Revision, 'time'> | undefined {
   const { annotations = {} } = source.metadata;
-  const changeCause = annotations['kubernetes.io/change-cause'];
+  const changeCause = annotations[CHANGE_CAUSE];
   if (!('spec' in source)) {
     if (!source.data?.spec?.template?.spec) return undefined;
     const { $patch: _, ...template } = source.data.spec.template;
@@ -71,6 +72,17 @@ export function rollbackPatch({ kind, metadata }: KubeObject, { template, source
     // The controller copies a Deployment's annotations to the revision, which would overwrite its change cause.
     ...(kind === 'Deployment' ? [{ op: 'add', path: '/metadata/annotations', value: annotations }] : []),
   ];
+}
+
+/** Unlike `rollbackPatch`, this keeps the workload's annotations. Only the change cause returns with the template. */
+export function templateRollbackPatch({ kind, metadata }: KubeObject, { template, changeCause }: Revision): object[] {
+  const patch = [
+    { op: 'test', path: '/metadata/uid', value: metadata.uid },
+    { op: 'replace', path: '/spec/template', value: template },
+  ];
+  if (kind !== 'Deployment' || changeCause === metadata.annotations?.[CHANGE_CAUSE]) return patch;
+  const path = `/metadata/annotations/${CHANGE_CAUSE.replace('/', '~1')}`;
+  return [...patch, changeCause === undefined ? { op: 'remove', path } : { op: 'add', path, value: changeCause }];
 }
 
 /** The merge patch of a workload's `spec` that restarts its pods. `time` is in RFC 3339. */

@@ -13,6 +13,7 @@ import { Empty, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { Status } from '../../ui/status.js';
 import { Tabs } from '../../ui/tabs.js';
 import { plural } from '../../ui/text.js';
+import { setUrlLogFilter } from '../logs/use-log-filter.js';
 import { ProblemList } from '../overview/problem-list.js';
 import { useProblems } from '../overview/use-problems.js';
 import { workloadId } from '../rollouts/workload.js';
@@ -101,7 +102,10 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
       label: isStack(workloads) ? displayNameOf(workload) : `${workload.metadata.name} (${workload.kind})`,
     })),
   ];
-  const choose = (workload: string): void => setQueryParams({ workload, revision: '', from: '' });
+  const choose = (workload: string): void => {
+    setQueryParams({ workload, revision: '', from: '' });
+    setUrlLogFilter({ pod: '', container: '', attempt: '' });
+  };
   const picker = choices.length > 1 && tab !== 'overview' && (
     <Select label="Workload" options={options} value={chosen ? workloadId(chosen) : ''} onChange={choose} />
   );

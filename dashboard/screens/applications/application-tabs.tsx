@@ -12,18 +12,18 @@ import { Grid, Stack } from '../../ui/page.js';
 import { Empty, ErrorState, Loading } from '../../ui/states.js';
 import { UsageCharts } from '../charts/usage-charts.js';
 import { LogViewer } from '../logs/log-viewer.js';
-import { containersOf } from '../logs/object-logs.js';
+import { containersOf } from '../logs/log-runs.js';
+import { useUrlLogFilter } from '../logs/use-log-filter.js';
 import { cellOf, EventList } from '../overview/event-list.js';
 import { RolloutHistory } from '../rollouts/rollout-history.js';
 import { podSelectorOf, workloadId } from '../rollouts/workload.js';
 import { isStack, stackOf } from './stack.js';
+import { isAboutWorkload } from './event-subjects.js';
 import { faultNote } from './application.js';
 import { WorkloadCard } from './workload-card.js';
 
 /** Each workload is a search of its own, and the server runs eight at once for a user. */
 export const MERGED_LOGS_MAX = 6;
-/** What controllers append to their owner's name: hashes, random characters and numbers, which have no vowels. */
-const GENERATED_SUFFIX = /^(-\d+|-[b-df-hj-np-tv-z\d]{5,10}){0,2}$/;
 
 export function RolloutsTab({
   workload,
@@ -65,6 +65,7 @@ export function RolloutsTab({
 
 export function LogsTab({ name, workloads }: { name: string; workloads: readonly KubeObject[] }): ReactElement {
   const namespace = workloads[0]!.metadata.namespace!;
+  const filterState = useUrlLogFilter();
   // One search covers a stack, however many services it has.
   const scopes =
     workloads.length > 1 && isStack(workloads)
@@ -76,6 +77,7 @@ export function LogsTab({ name, workloads }: { name: string; workloads: readonly
         key={JSON.stringify(scopes)}
         name={name}
         scopes={scopes}
+        filterState={filterState}
         containers={workloads.flatMap(containersOf)}
       />
     </div>
@@ -91,8 +93,8 @@ export function MetricsTab({ workload, jobs }: { workload: KubeObject; jobs: rea
   return <UsageCharts target={{ namespace: workload.metadata.namespace!, labelSelector }} />;
 }
 
-export function EventsTab({ workload: { metadata } }: { workload: KubeObject }): ReactElement {
-  const { namespace = '', name } = metadata;
+export function EventsTab({ workload }: { workload: KubeObject }): ReactElement {
+  const { namespace = '', name } = workload.metadata;
   const { data, error } = useWindow({
     resource: resources.events,
     namespaces: [namespace],
@@ -101,10 +103,7 @@ export function EventsTab({ workload: { metadata } }: { workload: KubeObject }):
     limit: 200,
   });
   if (!data) return error ? <ErrorState error={error} /> : <Loading />;
-  const rows = data.rows.filter((row) => {
-    const about = cellText(cellOf(data, row, 'Object')).replace(/^[^/]*\//, '');
-    return about.startsWith(name) && GENERATED_SUFFIX.test(about.slice(name.length));
-  });
+  const rows = data.rows.filter((row) => isAboutWorkload(cellText(cellOf(data, row, 'Object')), workload));
   return (
     <Card flush>
       <EventList window={data} rows={rows} empty={<Empty icon="events" title="No recent events" />} />

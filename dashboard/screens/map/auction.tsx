@@ -41,6 +41,9 @@ export function Auction({ namespace, name }: { namespace: string; name: string }
   );
 }
 
+/** Kubernetes says this about every pod, although it concerns only those with devices. */
+const NO_CLAIMS = ' no new claims to deallocate,';
+
 function Outcome({ placement }: { placement: Placement }): ReactElement {
   const { standing, node, held, now, message, schedulerName } = placement;
   if (standing === 'gated')
@@ -97,7 +100,7 @@ function Outcome({ placement }: { placement: Placement }): ReactElement {
   const title = now?.fitting === 0 && now.silentNodes === 0 ? 'No node accepts this pod' : 'The pod is pending';
   return (
     <Notice tone="warning" title={title}>
-      <Text>{message ?? 'It has had no auction yet.'}</Text>
+      <Text>{message?.replace(NO_CLAIMS, '') ?? 'It has had no auction yet.'}</Text>
     </Notice>
   );
 }

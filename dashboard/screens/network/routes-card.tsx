@@ -4,7 +4,6 @@ import { useList } from '../../data/use-list.js';
 import { useWindow } from '../../data/use-window.js';
 import { ObjectLink } from '../../shell/details.js';
 import { useNamespaces } from '../../shell/namespaces.js';
-import { setQueryParams } from '../../shell/url-state.js';
 import { Button } from '../../ui/button.js';
 import { Card } from '../../ui/card.js';
 import { Pager } from '../../ui/pager.js';
@@ -13,6 +12,7 @@ import { Badge } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Text } from '../../ui/text.js';
 import { exampleUrl, httpRouteRows, ingressRows, type RouteRow } from './routes.js';
+import { startTrace } from './start-trace.js';
 import { useUrlTracePermission } from './trace-card.js';
 
 const PAGE_ROWS = 25;
@@ -60,7 +60,7 @@ export function RoutesCard(): ReactElement {
           variant="ghost"
           aria-label={`Trace ${exampleUrl(row)}`}
           disabledReason={reason}
-          onClick={() => setQueryParams({ trace: 'url', url: exampleUrl(row) })}
+          onClick={() => startTrace({ trace: 'url', url: exampleUrl(row) })}
         >
           Trace
         </Button>

@@ -6,7 +6,6 @@ import { useList } from '../../data/use-list.js';
 import { cellText, useWindow } from '../../data/use-window.js';
 import { ObjectLink } from '../../shell/details.js';
 import { useNamespaces } from '../../shell/namespaces.js';
-import { setQueryParams } from '../../shell/url-state.js';
 import { Button } from '../../ui/button.js';
 import { Card } from '../../ui/card.js';
 import { SearchInput } from '../../ui/inputs.js';
@@ -14,6 +13,7 @@ import { Pager } from '../../ui/pager.js';
 import { Empty, ErrorState, Loading } from '../../ui/states.js';
 import { Status } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
+import { startTrace } from './start-trace.js';
 
 const PAGE_ROWS = 25;
 const SLICES = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices' };
@@ -60,7 +60,7 @@ export function ServicesCard(): ReactElement {
           size="small"
           variant="ghost"
           aria-label={`Trace ${key}`}
-          onClick={() => setQueryParams({ trace: '', to: `${name}.${namespace}` })}
+          onClick={() => startTrace({ trace: '', to: `${name}.${namespace}` })}
         >
           Trace
         </Button>

@@ -4,7 +4,8 @@ import { resources } from '../../data/resource.js';
 import { type Permission, usePermission } from '../../data/use-permission.js';
 import { useWindow } from '../../data/use-window.js';
 import { useNamespaces } from '../../shell/namespaces.js';
-import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
+import { useQueryParam } from '../../shell/url-state.js';
+import { Age } from '../../ui/age.js';
 import { Button } from '../../ui/button.js';
 import { Card } from '../../ui/card.js';
 import { CommandLine } from '../../ui/code.js';
@@ -12,8 +13,10 @@ import { Segmented, TextInput } from '../../ui/inputs.js';
 import { Stack } from '../../ui/page.js';
 import { ErrorNotice, Notice } from '../../ui/states.js';
 import { StatusIcon } from '../../ui/status.js';
+import { useStore } from '../../ui/store.js';
 import { Text } from '../../ui/text.js';
 import { traceFromOutside, traceFromPod, type TraceResult, type TraceStep } from './run-trace.js';
+import { startTrace, traceRequests } from './start-trace.js';
 
 const SOURCES = [
   { value: 'pod', label: 'From a pod' },
@@ -38,8 +41,8 @@ export function TraceCard(): ReactElement {
   const [source, setSource] = useQueryParam('trace', 'pod');
   const [[from], [to], [url]] = [useQueryParam('from'), useQueryParam('to'), useQueryParam('url')];
   const [draft, setDraft] = useState({ from, to, url });
-  const [run, setRun] = useState(0);
-  const [state, setState] = useState<{ result?: TraceResult; error?: unknown; isBusy?: boolean }>({});
+  const run = useStore(traceRequests);
+  const [state, setState] = useState<{ result?: TraceResult; timeMs?: number; error?: unknown; isBusy?: boolean }>({});
   const output = useRef<HTMLDivElement>(null);
   const isUrl = source === 'url';
   const urlPermission = useUrlTracePermission();
@@ -51,15 +54,14 @@ export function TraceCard(): ReactElement {
     output.current?.closest('section')?.scrollIntoView({ block: 'nearest' });
     let isCurrent = true;
     (isUrl ? traceFromOutside(url) : traceFromPod(from, to)).then(
-      (result) => isCurrent && setState({ result }),
+      (result) => isCurrent && setState({ result, timeMs: Date.now() }),
       (error: unknown) => isCurrent && setState({ error }),
     );
     return () => void (isCurrent = false);
   }, [isUrl, from, to, url, run]);
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
-    setQueryParams(isUrl ? { url: draft.url.trim() } : { from: draft.from.trim(), to: draft.to.trim() });
-    setRun(run + 1);
+    startTrace(isUrl ? { url: draft.url.trim() } : { from: draft.from.trim(), to: draft.to.trim() });
   };
   return (
     <Card
@@ -100,7 +102,7 @@ export function TraceCard(): ReactElement {
       </form>
       <div ref={output} className="trace-output" aria-busy={state.isBusy}>
         {state.error !== undefined && <ErrorNotice title="The trace could not run" error={state.error} />}
-        {state.result && <TraceSteps result={state.result} />}
+        {state.result && <TraceSteps result={state.result} timeMs={state.timeMs!} />}
       </div>
     </Card>
   );
@@ -137,10 +139,13 @@ function PodInput({ value, onChange }: { value: string; onChange: (text: string)
   );
 }
 
-function TraceSteps({ result: { steps, outcome, tone, command } }: { result: TraceResult }): ReactElement {
+function TraceSteps({ result, timeMs }: { result: TraceResult; timeMs: number }): ReactElement {
+  const { steps, outcome, tone, command } = result;
   return (
     <Stack gap={3}>
-      <Notice tone={tone} title={<Text>{outcome}</Text>} />
+      <Notice tone={tone} title={<Text>{outcome}</Text>}>
+        Traced <Age time={timeMs} ago />
+      </Notice>
       <ol className="trace-steps" aria-label="Steps of the trace">
         {steps.map((step, index) => (
           <StepItem key={index} step={step} />

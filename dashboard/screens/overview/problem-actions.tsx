@@ -1,12 +1,8 @@
 /** The next steps for a problem, most useful first. */
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import {
-  CONTROL_PLANE_KIND,
-  type Problem,
-  type ProblemObject,
-  type ProblemReason,
-} from '../../../schemas/problems/problem.js';
+import { CONTROL_PLANE_KIND, type Problem, type ProblemObject } from '../../../schemas/problems/problem.js';
+import { specFixOf } from '../../../schemas/problems/spec-fix.js';
 import { ActionButton } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { useKind } from '../../data/use-discovery.js';
@@ -18,20 +14,6 @@ import { openLogs } from '../logs/open-logs.js';
 import { RollbackButton } from '../rollouts/rollout-actions.js';
 import { StackButtons } from '../../stacks/stack-buttons.js';
 import { isStackService } from '../applications/stack.js';
-
-/** These are fixed in the owner's spec. */
-const EDITABLE: readonly ProblemReason[] = [
-  'OOMKilled',
-  'ImagePullFailed',
-  'ContainerConfigError',
-  'Unschedulable',
-  'CreateFailed',
-  'NotReady',
-  'AutoscalerFailing',
-  'AutoscalerAtMaximum',
-  'LogSinkFailing',
-  'AlertReceiverFailing',
-];
 
 export const toRef = ({ kind, namespace, name }: ProblemObject): ObjectRef => ({ resource: kind, namespace, name });
 
@@ -65,7 +47,7 @@ export function ProblemActions({
         ) : (
           <RollbackButton size="small" workload={revised} />
         ))}
-      {kind && EDITABLE.includes(reason) && (
+      {kind && specFixOf(owner.kind, reason) === 'edit' && (
         <ActionButton
           size="small"
           icon="edit"

@@ -1,13 +1,14 @@
 /** Problems, each with its cause, the evidence and the next steps. */
 import { type ReactElement, useId, useState } from 'react';
 import { Link } from 'wouter';
-import { CONTROL_PLANE_KIND, type Problem } from '../../../schemas/problems/problem.js';
+import { CONTROL_PLANE_KIND, type Problem, type ProblemObject } from '../../../schemas/problems/problem.js';
 import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import { useObject } from '../../data/use-object.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';
 import { CopyButton } from '../../ui/code.js';
 import { Pager } from '../../ui/pager.js';
+import { Sentence } from '../../ui/sentence.js';
 import { Badge, StatusIcon } from '../../ui/status.js';
 import { plural, Text, visibleText } from '../../ui/text.js';
 import { workloadPath } from '../applications/application.js';
@@ -22,6 +23,12 @@ import './overview.css';
 const PAGE_SIZE = 20;
 
 const keyOf = ({ owner, reason }: Problem): string => `${owner.namespace}/${owner.kind}/${owner.name}/${reason}`;
+
+function labelOf({ kind, namespace, name }: ProblemObject): string {
+  // There is only one, and its name `default` would read like the namespace.
+  if (kind === 'BackupPolicy') return 'Backups';
+  return namespace ? `${namespace}/${name}` : name;
+}
 
 export function ProblemList({ problems }: { problems: readonly Problem[] }): ReactElement {
   const [wanted, setStart] = useState(0);
@@ -47,7 +54,7 @@ function ProblemItem({ problem }: { problem: Problem }): ReactElement {
   ).data;
   const [newest, earlier] = useRevisions(workload).data ?? [];
   const tone = severity === 'critical' ? 'error' : 'warning';
-  const name = <Text>{owner.namespace ? `${owner.namespace}/${owner.name}` : owner.name}</Text>;
+  const name = <Text>{labelOf(owner)}</Text>;
   const affected = objects[0];
   return (
     <article className="problem" aria-labelledby={id}>
@@ -93,7 +100,7 @@ function ProblemItem({ problem }: { problem: Problem }): ReactElement {
           <Text>{problem.cause}</Text>
         </p>
         <p className="secondary wrap">
-          <Text>{problem.advice}</Text>
+          <Sentence text={problem.advice} />
         </p>
       </div>
       <div className="problem-evidence mono">

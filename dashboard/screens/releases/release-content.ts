@@ -61,15 +61,28 @@ function identify(text: string): ManifestObject | undefined {
   }
 }
 
-function documentsOf(manifest: string): { object: ManifestObject | undefined; text: string }[] {
+interface ManifestDocument {
+  readonly object: ManifestObject | undefined;
+  readonly text: string;
+}
+
+/** A failed rollback's manifest also has the previous revision's objects, so that Helm can delete them. Its own follow. */
+function withoutEarlierVersions(documents: readonly ManifestDocument[]): ManifestDocument[] {
+  const idOf = ({ object }: ManifestDocument, at: number): string | number =>
+    object ? JSON.stringify([object.apiVersion.split('/').at(-2), object.kind, object.namespace, object.name]) : at;
+  return [...new Map(documents.map((document, at) => [idOf(document, at), document])).values()];
+}
+
+function documentsOf(manifest: string): ManifestDocument[] {
   const documents = manifest.split(/^---[ \t]*$/m, OBJECTS_MAX + 2).filter((text) => text.trim() !== '');
   if (documents.length > OBJECTS_MAX) throw tooLarge();
   const heads = documents.map(headOf);
   boundedText(heads.join(''));
-  return documents.map((text, at) => ({
+  const identified = documents.map((text, at) => ({
     object: identify(heads[at]!),
     text: `${text.replace(/^\n/, '').trimEnd()}\n`,
   }));
+  return withoutEarlierVersions(identified);
 }
 
 export const objectsOf = ({ manifest }: ReleasePayload): ManifestObject[] =>

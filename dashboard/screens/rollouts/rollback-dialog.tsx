@@ -1,8 +1,9 @@
 /** Asks before a rollback, and shows what it changes. */
 import { type ReactElement, useState } from 'react';
-import { type Revision, rollbackPatch } from '../../../schemas/workloads/revisions.js';
+import { type Revision, templateRollbackPatch } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ConfirmDialog } from '../../actions/confirm-dialog.js';
+import { HelmNotice } from '../../actions/helm-notice.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { ApiError, UnknownResultError } from '../../api/api-error.js';
 import { request } from '../../api/request.js';
@@ -10,6 +11,7 @@ import { useObject } from '../../data/use-object.js';
 import { Select } from '../../ui/inputs.js';
 import { Notice } from '../../ui/states.js';
 import { toast } from '../../ui/toast.js';
+import { releaseOf } from '../applications/application-origin.js';
 import { TemplateDiff } from './template-diff.js';
 import { imagesOf, kubectlName, patchPath, podTemplateOf, resourceOf, shortImage } from './workload.js';
 
@@ -36,7 +38,7 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
     const options = {
       method: 'PATCH',
       contentType: 'application/json-patch+json',
-      body: [same, unchanged, ...rollbackPatch(workload, target)],
+      body: [same, unchanged, ...templateRollbackPatch(workload, target)],
     } as const;
     await request(patchPath(workload), options).catch((error: ApiError) => {
       const isStale = error.code === 422 && !error.status.details?.causes?.length;
@@ -67,18 +69,22 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
         value={target.source.metadata.uid}
         onChange={(chosen) => setTarget(earlier.find(({ source }) => source.metadata.uid === chosen)!)}
       />
+      <HelmNotice object={workload} onLeave={onClose}>
+        Roll back the release instead
+      </HelmNotice>
       <TemplateDiff from={podTemplateOf(workload)} to={target.template} />
       <Notice>{caveatsOf(workload).join(' ')}</Notice>
     </ConfirmDialog>
   );
 }
 
-function caveatsOf({ kind, metadata, spec }: KubeObject): string[] {
+function caveatsOf(workload: KubeObject): string[] {
+  const { kind, metadata, spec } = workload;
   const isManaged = metadata.labels?.['app.kubernetes.io/managed-by'] !== undefined || metadata.ownerReferences?.length;
   return [
     'Only the pod template returns. ConfigMaps, Secrets and the number of replicas stay as they are.',
     spec.updateStrategy?.type === 'OnDelete' ? 'Pods change only when you delete them.' : '',
     kind === 'StatefulSet' ? 'If a pod of the current revision is not ready, delete it afterwards.' : '',
-    isManaged ? 'The tool that manages this workload may undo the rollback.' : '',
+    isManaged && !releaseOf(workload) ? 'The tool that manages this workload may undo the rollback.' : '',
   ].filter(Boolean);
 }

@@ -1,6 +1,7 @@
 /** Merges the findings of an owner that have the same reason into one problem, and sorts the problems. Pure. */
 import { formatTime } from '../../../schemas/meta/time.js';
 import { type LogSource, type Problem, type ProblemObject, problemReasons } from '../../../schemas/problems/problem.js';
+import { adviseRecreation, specFixOf } from '../../../schemas/problems/spec-fix.js';
 import { messageInAdvice } from '../../../schemas/text/advice-text.js';
 import type { Finding } from './finding.js';
 
@@ -60,7 +61,7 @@ function merge(all: readonly Report[]): FoundProblem {
     ),
     cause: shorten(messageInAdvice(finding.cause + describeOtherNodes(finding, reports))),
     event: event && shorten(messageInAdvice(event)),
-    advice,
+    advice: specFixOf(owner.kind, reason) === 'recreate' ? `${advice} ${adviseRecreation(owner.kind)}` : advice,
     command,
     objects: reports.slice(0, OBJECTS_MAX).map(({ object }) => object),
     count: reports.length,

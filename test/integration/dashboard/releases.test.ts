@@ -2,7 +2,7 @@
 import { gzipSync } from 'node:zlib';
 import type { Locator, Page } from 'playwright-core';
 import { type DashboardCluster, pathOf } from '../../harness/cluster/dashboard-cluster.js';
-import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
+import { type DashboardTab, screenSizes } from '../../harness/cluster/dashboard-tab.js';
 import { until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../../harness/fixtures/example-applications.js';
 import { aReleaseSecret } from '../../harness/fixtures/example-releases.js';
@@ -106,6 +106,36 @@ on('values, manifests, notes and diffs stay hidden until they are revealed', asy
   await page.getByText('Log in with second-password <img src=x').waitFor();
   await cluster.apply(aReleaseSecret('shop', 'web', 11, { status: 'failed' }));
   await page.getByText('The values are hidden').waitFor();
+});
+
+on('the Roll back buttons of the history fit a narrow phone', async (t, cluster) => {
+  const tab = await cluster.admin();
+  t.teardown(() => tab.page.setViewportSize(screenSizes.laptop));
+  await tab.page.setViewportSize({ width: 375, height: 800 });
+  await tab.go('/releases/shop/web?tab=history');
+  const table = tab.page.getByRole('table', { name: 'Revisions' });
+  const rollBack = (await table
+    .getByRole('button', { name: /^Roll back/ })
+    .last()
+    .boundingBox())!;
+  const card = (await tab.page.locator('.card', { has: table }).boundingBox())!;
+  t.true(rollBack.x + rollBack.width <= card.x + card.width);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+});
+
+on("a failed rollback's manifest, which also has the earlier objects, lists each object once", async (t, cluster) => {
+  const settings = (level: string) =>
+    `---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {level: ${level}}\n`;
+  const record = { info: { status: 'failed' }, manifest: settings('earlier') + settings('own') };
+  const secret = aReleaseSecret('default', 'twice', 1, { status: 'failed', content: gzipSync(JSON.stringify(record)) });
+  await cluster.apply(secret);
+  const tab = await cluster.admin();
+  await tab.go('/releases/default/twice');
+  await row(tab.page, /^ConfigMap settings/)
+    .first()
+    .waitFor();
+  t.is(await row(tab.page, /^ConfigMap settings/).count(), 1);
+  await cluster.api('DELETE', pathOf(secret));
 });
 
 on('a damaged or oversized release is reported, and the others are still listed', async (t, cluster) => {
