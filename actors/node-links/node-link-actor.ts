@@ -36,6 +36,7 @@ import { LinkedAgent } from './linked-agent.js';
 import { heartbeatIntervalMs } from '../../schemas/sites/site-timing.js';
 import type { NodeLogSinks } from './node-log-sinks.js';
 import { NodeHolders } from './node-holders.js';
+import { withOwnConditions, withOwnReports } from './node-merge.js';
 import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
 import { PodFeed } from './pod-feed.js';
@@ -176,7 +177,8 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async register(message: Message<'register'>, budgetMs = Infinity): Promise<Reply<'register'>> {
-    const { node, format, site } = message;
+    const { format, site } = message;
+    const node = withOwnReports(message.node, !this.deps.hasMachineRecords);
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
@@ -237,7 +239,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.remote.record(heartbeat.actor);
     await this.#node.assertExists();
     const wasContested = await this.#holders.review();
-    const wantStatus = (await this.#node.recordHeartbeat(status)) || wasContested;
+    const wantStatus = (await this.#node.recordHeartbeat(withOwnConditions(status))) || wasContested;
     await this.#labels.review();
     const repair = await this.#repairPods(heartbeat);
     const followed = feeds && (await this.deps.feeds.handleHeartbeat(this.self.name, feeds, refusedFeeds));
@@ -311,7 +313,10 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return canReplacePod(this.self, await this.#reads.ownPod(namespace, pod));
   }
 
-  async findNamespace({ namespace }: Message<'findNamespace'>) {
+  async findNamespace({ namespace }: Message<'findNamespace'>): Promise<Reply<'findNamespace'>> {
+    const { pods } = this.deps;
+    const ownPods = pods.entries(await pods.cache(), this.self.name);
+    if (!ownPods.some((pod) => pod.namespace === namespace)) return undefined;
     const metadata = (await this.self.client.read('namespaces', namespace))?.object.metadata;
     return metadata && { uid: metadata.uid, createdMs: parseTime(metadata.creationTimestamp) };
   }

@@ -1,10 +1,13 @@
 /** Merges the Node that an agent registers into the stored one. Pure. */
 import {
+  ENGINE_CLIENT_ANNOTATION,
   FLAG_LABELS_ANNOTATION,
+  isProtectedAnnotation,
   isProtectedFromAgents,
   REFUSED_LABELS_ANNOTATION,
 } from '../../schemas/kinds/core/node-labels.js';
 import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
+import { DUPLICATE_MACHINE } from '../../schemas/messages/node-identity.js';
 import { PEERS_CONDITION } from '../../schemas/sites/neighbor-condition.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
@@ -18,10 +21,29 @@ export const PREVIOUS_ADDRESS_ANNOTATION = `${STATE_PREFIX}previous-address`;
 type Resources = NonNullable<Node['status']>['capacity'];
 
 /**
- * The agent's labels and annotations overwrite those with the same key. Everything else that users set is kept,
- * including taints and `unschedulable`. Labels that only an earlier `--node-labels` had are removed, since the previous
- * agent may have registered them again after an administrator changed the flag. Protected labels stay, because the
- * agent writes that list. Returns undefined if nothing changes.
+ * Returns the Node without the annotations and conditions that only the control plane writes. `isOwnAgent` is true in a
+ * single-process cluster, whose agent `troupe up` has started itself.
+ */
+export function withOwnReports(sent: Node, isOwnAgent: boolean): Node {
+  const isAllowed = (key: string): boolean =>
+    !isProtectedAnnotation(key) || (isOwnAgent && key === ENGINE_CLIENT_ANNOTATION);
+  const { annotations = {}, ...rest } = sent.metadata;
+  const allowed = Object.entries(annotations).filter(([key]) => isAllowed(key));
+  const metadata = { ...rest, ...(allowed.length > 0 && { annotations: Object.fromEntries(allowed) }) };
+  return { ...sent, metadata, status: withOwnConditions(sent.status) };
+}
+
+/** Otherwise a machine could hide that another one has its identity. */
+export function withOwnConditions(status: Node['status']): Node['status'] {
+  if (!status?.conditions) return status;
+  return { ...status, conditions: status.conditions.filter(({ type }) => type !== DUPLICATE_MACHINE) };
+}
+
+/**
+ * `registered` has only what its agent may write. Its labels and annotations overwrite those with the same key.
+ * Everything else that users set is kept, including taints and `unschedulable`. Labels that only an earlier
+ * `--node-labels` had are removed, since the previous agent may have registered them again after an administrator
+ * changed the flag. Protected labels stay, because the agent writes that list. Returns undefined if nothing changes.
  */
 export function mergeNode(existing: Node, registered: Node): Node | undefined {
   const {

@@ -11,6 +11,7 @@ import {
   isProtectedFromAgents,
   REFUSED_LABELS_ANNOTATION,
 } from '../../schemas/kinds/core/node-labels.js';
+import { STANDS_IN_FOR } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { readMachineRecord } from './sites/node-membership.js';
@@ -31,7 +32,9 @@ const parse = (list = ''): Label[] =>
     return key ? [[key, value]] : [];
   });
 
-function isGranted(record: MachineRecord | undefined, [key, value]: Label): boolean {
+function isGranted(node: string, record: MachineRecord | undefined, [key, value]: Label): boolean {
+  // The named node shares this one's volumes. A machine's simulated stand-in is named after it.
+  if (key === STANDS_IN_FOR) return node === value || node === `${value}-1`;
   if (key === CONTROL_PLANE_LABEL) return (record?.address ?? record?.nonVoting) !== undefined;
   if (key === SITE_LABEL) return record?.site === value;
   return isMachineSetting(key) && new Map(parse(record?.settings?.['--node-labels']?.join())).get(key) === value;
@@ -57,7 +60,7 @@ export class ProtectedLabels {
     );
     if (wanted.length === 0) return register(sent);
     const [record, stored] = await Promise.all([this.#record(), client.read('nodes', name)]);
-    const withheld = new Map(wanted.filter((label) => !isGranted(record, label)));
+    const withheld = new Map(wanted.filter((label) => !isGranted(name, record, label)));
     const refused = [...withheld].filter(([key, value]) => stored?.object.metadata.labels?.[key] !== value);
     const labels = Object.fromEntries(all.filter(([key]) => !withheld.has(key)));
     const annotations = {
@@ -88,7 +91,7 @@ export class ProtectedLabels {
     // Right after a registration, the cache may not have the annotation yet.
     if (listed.length === 0) return void (this.#mayHaveRefused = Number.isFinite(this.#warnAtMs) && !isDue);
     const record = await this.#record();
-    const granted = listed.filter((label) => isGranted(record, label));
+    const granted = listed.filter((label) => isGranted(name, record, label));
     const refused = listed.filter((label) => !granted.includes(label) && labels?.[label[0]] !== label[1]);
     if (refused.length < listed.length) {
       const metadata = {

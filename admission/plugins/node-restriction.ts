@@ -8,7 +8,7 @@ import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 
 export const nodeRestriction = (lookup: ObjectLookup, authorizer: AdmissionAuthorizer): AdmissionPlugin => ({
   name: 'NodeRestriction',
-  // A node link builds its writes itself, and applies the same list of labels (actors/node-links/protected-labels.ts).
+  // A node link builds its writes itself, and applies the same lists (actors/node-links/node-merge.ts).
   isFor: ({ class: origin, username, groups }) => origin === 'user' && nodeOfUser(username, groups) !== undefined,
   handles: ({ operation }) => operation !== 'CONNECT',
   async change(request) {

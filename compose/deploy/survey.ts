@@ -124,17 +124,17 @@ const addressOf = ({ status }: Node, wanted: string): string | undefined =>
 
 /**
  * Finds the node that shares this machine's disk. The boot ID alone is not enough, because containers
- * share it with their host. The name is the fallback for a machine whose address has changed.
+ * share it with their host. The name is the fallback for a machine whose address has changed, and for an address that
+ * several nodes report: a node chooses its boot ID and address, but not its name.
  */
 export function findLocalNode(nodes: readonly Node[], machine: Machine): Node | undefined {
   const sameKernel = nodes.filter(({ status }) => {
     const { bootID = '', containerRuntimeVersion = '' } = status?.nodeInfo ?? {};
     return bootID === machine.bootId && /^(docker|containerd|cri-o):/.test(containerRuntimeVersion);
   });
-  return (
-    sameKernel.find((node) => machine.addresses.includes(addressOf(node, 'InternalIP') ?? '')) ??
-    sameKernel.find(({ metadata }) => metadata.name === machine.hostname)
-  );
+  const sameAddress = sameKernel.filter((node) => machine.addresses.includes(addressOf(node, 'InternalIP') ?? ''));
+  if (sameAddress.length === 1) return sameAddress[0];
+  return sameKernel.find(({ metadata }) => metadata.name === machine.hostname);
 }
 
 function thisMachine(): Machine {

@@ -61,9 +61,9 @@ export class Membership {
 
   /** Returns those of the nodes that have not become ready within a minute. */
   async awaitNodes(names = this.#layout.nodes.map(({ name }) => name)): Promise<readonly string[]> {
-    let unready = names;
+    let unready: readonly string[] = names;
     await pollUntil(this.deps.clock, READY_POLL, async () => {
-      unready = await this.deps.objects.findUnready(names).catch(() => unready);
+      unready = await this.#prepareNodes(names).catch(() => unready);
       return unready.length === 0;
     });
     return unready;
@@ -82,6 +82,14 @@ export class Membership {
   stop(): Promise<void> {
     this.#isStopped = true;
     return this.deps.parts.run([]);
+  }
+
+  /** Returns those of the nodes that are not ready. The others are marked, because their Nodes exist by now. */
+  async #prepareNodes(names: readonly string[]): Promise<readonly string[]> {
+    const { objects, plan } = this.deps;
+    const unready = await objects.findUnready(names);
+    if (plan.hasRealNodes) await objects.markEngineClient(names);
+    return unready;
   }
 
   async #addHost(): Promise<MembershipResult> {

@@ -1,6 +1,8 @@
 /** The Nodes and Sites of a distributed cluster, through its API. */
+import { hostname } from 'node:os';
 import { ClusterClient, MACHINE_CLIENT, ServerError } from '../../client/cluster-client.js';
 import { formatNodeOutage, NODE_OUTAGE_ANNOTATION, type NodeOutage } from '../../schemas/chaos/node-outage.js';
+import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
@@ -56,15 +58,27 @@ export class NodeObjects {
       const outage = outages.get(metadata.name);
       const text = outage && formatNodeOutage(outage);
       if (metadata.annotations?.[NODE_OUTAGE_ANNOTATION] === text) continue;
-      const body = { metadata: { annotations: { [NODE_OUTAGE_ANNOTATION]: text ?? null } } };
-      const call = { body, contentType: 'application/merge-patch+json' };
-      await this.#use((client) => client.json('PATCH', `${NODES}/${metadata.name}`, call).catch(falseIf(404)));
+      await this.#annotate(metadata.name, NODE_OUTAGE_ANNOTATION, text ?? null);
     }
+  }
+
+  /** Records that these nodes have the images that this machine builds, which no agent may claim itself. Idempotent. */
+  async markEngineClient(names: readonly string[]): Promise<void> {
+    const client = hostname().toLowerCase();
+    for (const { metadata } of await this.#list())
+      if (names.includes(metadata.name) && metadata.annotations?.[ENGINE_CLIENT_ANNOTATION] !== client)
+        await this.#annotate(metadata.name, ENGINE_CLIENT_ANNOTATION, client);
   }
 
   /** Idempotent. */
   async delete(name: string): Promise<void> {
     await this.#use((client) => client.json('DELETE', `${NODES}/${name}`).catch(falseIf(404)));
+  }
+
+  /** Null removes the annotation. A missing Node is ignored. */
+  async #annotate(name: string, key: string, value: string | null): Promise<void> {
+    const call = { body: { metadata: { annotations: { [key]: value } } }, contentType: 'application/merge-patch+json' };
+    await this.#use((client) => client.json('PATCH', `${NODES}/${name}`, call).catch(falseIf(404)));
   }
 
   async #list(): Promise<readonly Node[]> {

@@ -141,7 +141,8 @@ export class UnclaimedVolumes {
 
   /**
    * Completes provisional owners, and removes symlinks to deleted claims. A namespace that is missing or has another UID
-   * is no reason to discard data, because a restore of an older backup has the same effect.
+   * is no reason to discard data, because a restore of an older backup has the same effect. The control plane finds
+   * only the namespaces of this node's pods, so another owner stays provisional until its next pod arrives.
    */
   async reconcile(findNamespace: FindNamespace, isSelected: Filter = () => true): Promise<void> {
     await this.discard((volume) => !existsSync(this.#pathOf(volume)));

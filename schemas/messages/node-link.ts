@@ -191,7 +191,7 @@ export interface NodeUpProtocol {
   canReplacePod(message: PodOnNode): Promise<boolean>;
   /** Deletes this node's ResourceSlices of a DRA driver that has gone away. Idempotent. */
   removeSlices(message: { driver: string }): Promise<void>;
-  /** Returns undefined if the namespace does not exist. */
+  /** Returns undefined if the namespace does not exist, or has no pod on the node. */
   findNamespace(message: { namespace: string }): Promise<NamespaceIdentity | undefined>;
   /** Reports all CSI drivers of the node and their topology labels. Sent whenever either changes. */
   storageDrivers(message: { drivers: NodeDriver[]; topology: Record<string, string> }): Promise<void>;

@@ -109,11 +109,16 @@ export class NodeIpamController implements Controller {
     // A node's ranges are immutable, so wait until the IP families are known. The first gateway publishes them.
     if (!node || families === undefined || !this.#needsRange(node)) return done;
     assertReadable(this.#nodes);
-    const free = this.#findFree();
+    const about = { apiVersion: 'v1', kind: 'Node', metadata: { name, uid: node.uid } };
+    const preferred = this.#findFree();
+    const free = preferred ?? this.#findFreeDespiteOthers(node);
     if (!free) {
-      const about = { apiVersion: 'v1', kind: 'Node', metadata: { name, uid: node.uid } };
       this.#context.events.record(about, 'Normal', REASON, `Node ${name} status is now: ${REASON}`);
       return again(FULL_MS);
+    }
+    if (!preferred) {
+      const message = `Pod range ${free.text} overlaps a network that another node reports in ${NETWORKS_ANNOTATION}, because no other range is free`;
+      this.#context.events.record(about, 'Warning', 'CIDROverlapsNetwork', message);
     }
     this.#next = free.index + 1;
     const podCIDRs = [free.text, ...(families > 1 ? [this.#paired.ofRange(free.text)] : [])];
@@ -130,6 +135,13 @@ export class NodeIpamController implements Controller {
     this.#used.clear();
     for (const [, node] of this.#nodes.all()) this.#markUsed(node);
     return freeRange(this.ranges, this.#used, this.#next);
+  }
+
+  /** Avoids only the node's own networks, so that one node's report cannot keep all others from joining. */
+  #findFreeDespiteOthers({ networks }: RangedNode): ReturnType<typeof freeRange> {
+    const allocated = [...this.#nodes.all()].flatMap(([, { ranges }]) => ranges);
+    const own = networks.filter((network) => mustAvoidNetwork(network, this.ranges));
+    return freeRange(this.ranges, new Set(overlappedRanges(this.ranges, [...allocated, ...own])), this.#next);
   }
 
   #markUsed({ ranges, networks }: RangedNode): void {

@@ -13,7 +13,7 @@ export const DIRECTORY_PROVISIONER = 'troupe.dev/folder';
 export const DIRECTORY_NODES = 'volume.troupe.dev/nodes';
 
 /**
- * Annotation on a simulated node that exists only while the machine has no container runtime: the name that the
+ * Label on a simulated node that exists only while the machine has no container runtime: the name that the
  * machine's real node will have.
  */
 export const STANDS_IN_FOR = 'node.troupe.dev/stands-in-for';

@@ -153,6 +153,15 @@ test("a node is this machine only if it runs Docker on this kernel, with this ma
   t.false(isLocal('laptop', '10.0.0.1', 'boot', 'simulated://1'));
 });
 
+test("a node that reports this machine's boot ID and address does not take its place", (t) => {
+  const nodeInfo = { bootID: 'boot', containerRuntimeVersion: 'docker://20' };
+  const status = { nodeInfo, addresses: [{ type: 'InternalIP', address: '10.0.0.1' }] };
+  const nodes = ['impostor', 'laptop'].map((name) => ({ metadata: { name }, status }) as Node);
+  const findOn = (hostname: string) => findLocalNode(nodes, { bootId: 'boot', hostname, addresses: ['10.0.0.1'] });
+  t.is(findOn('laptop'), nodes[1]);
+  t.is(findOn('renamed'), undefined);
+});
+
 /** A `docker` command of this version, with or without the buildx plug-in. */
 const readerOf =
   (version: string, hasBuildx: boolean): Docker['read'] =>

@@ -66,3 +66,10 @@ test('pod CIDRs wait for the ServiceCIDR, and are dual-stack if it is', async (t
   t.regex(second, /^fd[0-9a-f:]+::a01:0\/120$/);
   t.deepEqual(others, []);
 });
+
+test("one node's networks do not keep another from getting a pod CIDR", async (t) => {
+  const { stage, found } = await rangesAfter(undefined, aNode('a', '10.0.0.0/8'), aNode('b', '10.208.0.0/13'));
+  t.is(found[0], undefined);
+  t.regex(found[1], /^10\.2(1[6-9]|2[0-3])\.\d+\.0\/24$/);
+  t.true(stage.events.some(({ reason }) => reason === 'CIDROverlapsNetwork'));
+});
