@@ -54,3 +54,31 @@ export function findingsOf({ status }: Node): NeighborFindings | undefined {
     isCutOff: clauses.includes(CUT_OFF),
   };
 }
+
+/** A single witness may have a fault of its own. */
+export const WITNESSES = 2;
+
+export interface Testimony {
+  /** The number of other nodes that have lost it. */
+  readonly witnesses: number;
+  /** The number of other nodes that its pods still answer. */
+  readonly dissenters: number;
+}
+
+/** Takes each watcher's findings, and returns what they say about each node that they name. */
+export function tallyFindings(watchers: Iterable<readonly [string, NeighborFindings]>): Map<string, Testimony> {
+  const tally = new Map<string, Testimony>();
+  for (const [watcher, { lost, mute }] of watchers) {
+    const answering = new Set(mute);
+    for (const node of answering.union(new Set(lost))) {
+      if (node === watcher) continue;
+      const { witnesses = 0, dissenters = 0 } = tally.get(node) ?? {};
+      const isDissent = answering.has(node);
+      tally.set(node, { witnesses: witnesses + Number(!isDissent), dissenters: dissenters + Number(isDissent) });
+    }
+  }
+  return tally;
+}
+
+/** Whether a single node contradicts enough witnesses. It may be right, but it may also be faulty or compromised. */
+export const isOutvoted = ({ witnesses, dissenters }: Testimony): boolean => dissenters === 1 && witnesses >= WITNESSES;

@@ -13,6 +13,7 @@ import { isNodeSetting, processCommands, withSettings } from '../../../fleet/set
 import { needingFleet, withCluster, withDataFlag, withKubeconfig } from '../../flags/cluster-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
+import { collectValues } from '../../../server/flags/access-flags.js';
 import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
 import { CRI_SOCKET_HELP, parseRuntimeFlag, runtimeOption } from '../../../server/flags/runtime-flag.js';
@@ -238,7 +239,12 @@ function addMachines(program: Command): void {
     .description('Let the pods and CSI volumes of a machine that is switched off move to other nodes')
     .argument('<name>', 'Machine name')
     .option('--powered-off', 'Confirm that the machine is switched off, instead of being asked')
-    .addHelpText('after', examples('machines', ['release m2']))
+    .option(
+      '--overrule <node>',
+      "Disregard this node's report that the machine still answers (repeatable)",
+      collectValues,
+    )
+    .addHelpText('after', examples('machines', ['release m2', 'release m2 --overrule m3']))
     .action(async (name, options) => (await import('./release.js')).releaseMachine(name, options));
   withDataFlag(withAdminFlags(machines.command('uncordon')))
     .description('Allow pods on a drained machine again')

@@ -5,18 +5,41 @@ import type { Node } from '../../../schemas/meta/object.js';
 import { SITE_NODES_MAX } from '../../../schemas/sites/neighbors.js';
 import { siteOfNode } from '../../../schemas/sites/site.js';
 
-const readinessOf = ({ status }: Node): string | undefined => conditionOf(status?.conditions, 'Ready')?.status;
+export interface SignOfLife {
+  readonly evidence: string;
+  /** The other nodes on whose word the evidence rests. Empty if the control plane has it first-hand. */
+  readonly dissenters: readonly string[];
+}
 
-/** Returns the evidence that the machine is still on, if there is any. */
-export function findSignOfLife(node: Node, all: readonly Node[]): string | undefined {
-  const { name } = node.metadata;
-  if (readinessOf(node) !== 'Unknown') return 'its agent still reports to the control plane';
+const readinessOf = ({ status }: Node): string | undefined => conditionOf(status?.conditions, 'Ready')?.status;
+const nameOf = ({ metadata }: Node): string => metadata.name;
+
+/** Returns the evidence that the machine is still on, if there is any. The reports of `overruled` nodes do not count. */
+export function findSignOfLife(
+  node: Node,
+  all: readonly Node[],
+  overruled: readonly string[] = [],
+): SignOfLife | undefined {
+  const name = nameOf(node);
+  if (readinessOf(node) !== 'Unknown')
+    return { evidence: 'its agent still reports to the control plane', dissenters: [] };
   const group = all.filter((other) => siteOfNode(other) === siteOfNode(node));
-  const watchers = group.filter((other) => readinessOf(other) === 'True' && findingsOf(other));
-  const hearing = watchers.find((other) => findingsOf(other)!.mute.includes(name));
-  if (hearing) return `its pods still answer node ${hearing.metadata.name}`;
+  const watchers = group.filter(
+    (other) => readinessOf(other) === 'True' && findingsOf(other) && !overruled.includes(nameOf(other)),
+  );
+  const hearing = watchers.filter((other) => findingsOf(other)!.mute.includes(name)).map(nameOf);
   // Only in a small group does each node watch all others, so that no finding means that it gets answers.
-  if (!findingsOf(node) || group.length > SITE_NODES_MAX) return undefined;
-  const reaching = watchers.find((other) => !findingsOf(other)!.lost.includes(name));
-  return reaching && `node ${reaching.metadata.name} still reaches it`;
+  const isWatchedByAll = findingsOf(node) !== undefined && group.length <= SITE_NODES_MAX;
+  const reaching = watchers.filter((other) => isWatchedByAll && !findingsOf(other)!.lost.includes(name)).map(nameOf);
+  const dissenters = [...new Set([...hearing, ...reaching])];
+  if (hearing.length > 0) return { evidence: `its pods still answer node ${hearing[0]}`, dissenters };
+  return reaching.length > 0 ? { evidence: `node ${reaching[0]} still reaches it`, dissenters } : undefined;
+}
+
+/** Names the cause, and the flags that override it if it is only other nodes' word. */
+export function describeRefusal(name: string, { evidence, dissenters }: SignOfLife): string {
+  const refusal = `cannot release ${name}: ${evidence}. Switch it off, and try again in a minute`;
+  if (dissenters.length === 0) return refusal;
+  const flags = dissenters.map((dissenter) => `--overrule ${dissenter}`).join(' ');
+  return `${refusal}. If you have seen that it is off, add ${flags}`;
 }

@@ -11,7 +11,7 @@ import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
 import { listItems } from '../backup/list-items.js';
-import { findSignOfLife } from './release-refusal.js';
+import { describeRefusal, findSignOfLife } from './release-refusal.js';
 
 const POLL_MS = 500;
 /** Longer than two sweeps of the pod garbage collector. */
@@ -20,28 +20,32 @@ const RISK = 'If it still runs, two pods may write to one volume and corrupt it'
 
 export async function releaseMachine(
   name: string,
-  options: ConnectOptions & { readonly poweredOff?: boolean },
+  options: ConnectOptions & { readonly poweredOff?: boolean; readonly overrule?: readonly string[] },
 ): Promise<void> {
+  const { overrule = [] } = options;
   await withClient(options, async (client) => {
-    await readLostNode(client, name);
+    await readLostNode(client, name, overrule);
     if (!options.poweredOff && !isInteractive())
       throw new Error(`make sure that ${name} is switched off, and confirm that with --powered-off. ${RISK}`);
     if (!options.poweredOff && !(await confirm(`Is ${name} switched off? ${RISK}.`, false)))
       return stdout.line('Nothing was changed.');
     const pods = await listPods(client, name);
     // The machine may have returned while the question was open.
-    await taint(client, await readLostNode(client, name));
+    await taint(client, await readLostNode(client, name, overrule));
     await reportRelease(client, name, pods);
   });
 }
 
-/** Throws one line if the node does not exist, or is known to be on. */
-async function readLostNode(client: ClusterClient, name: string): Promise<Node> {
+/** Throws one line if a named node does not exist, or if the lost one is known to be on. */
+async function readLostNode(client: ClusterClient, name: string, overruled: readonly string[]): Promise<Node> {
   const nodes = await listItems<Node>(client, '/api/v1/nodes');
   const node = nodes.find(({ metadata }) => metadata.name === name);
   if (!node) throw new Error(`node ${name} does not exist: \`kubectl get nodes\` lists the nodes`);
-  const sign = findSignOfLife(node, nodes);
-  if (sign) throw new Error(`cannot release ${name}: ${sign}. Switch it off, and try again in a minute`);
+  const unknown = overruled.find((other) => !nodes.some(({ metadata }) => metadata.name === other));
+  if (unknown !== undefined)
+    throw new Error(`--overrule ${unknown}: there is no such node; \`kubectl get nodes\` lists them`);
+  const sign = findSignOfLife(node, nodes, overruled);
+  if (sign) throw new Error(describeRefusal(name, sign));
   return node;
 }
 

@@ -1,6 +1,11 @@
 /** Finds the pods that wait for a machine that has stopped reporting, because they have data or must not run twice. */
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
-import { findingsOf } from '../../../schemas/sites/neighbor-condition.js';
+import {
+  findingsOf,
+  isOutvoted,
+  type NeighborFindings,
+  tallyFindings,
+} from '../../../schemas/sites/neighbor-condition.js';
 import { isOutOfService } from '../../../schemas/kinds/core/node-failure.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { NO_SPARE_ANNOTATION } from '../../../schemas/kinds/pod/spares.js';
@@ -21,14 +26,19 @@ import { conditionWith, type Finding, sinceOf } from './finding.js';
 import { outageAdviceOf } from './fault-findings.js';
 import type { ProblemScope } from './problem-scope.js';
 
-const parsedNodes = new WeakMap<CacheEntry, { readonly isSilent: boolean; readonly mute: readonly string[] }>();
+interface NodeState {
+  readonly isSilent: boolean;
+  /** Only those of a Ready node count. */
+  readonly findings: NeighborFindings | undefined;
+}
 
-function stateOf(entry: CacheEntry): { readonly isSilent: boolean; readonly mute: readonly string[] } {
+const parsedNodes = new WeakMap<CacheEntry, NodeState>();
+
+function stateOf(entry: CacheEntry): NodeState {
   if (!parsedNodes.has(entry)) {
     const node = entry.object as Node;
     const isSilent = siteOfNode(node) === undefined && conditionWith(node, 'Ready', 'Unknown') !== undefined;
-    const mute = conditionWith(node, 'Ready', 'True') && findingsOf(node)?.mute;
-    parsedNodes.set(entry, { isSilent, mute: mute ?? [] });
+    parsedNodes.set(entry, { isSilent, findings: conditionWith(node, 'Ready', 'True') && findingsOf(node) });
   }
   return parsedNodes.get(entry)!;
 }
@@ -36,8 +46,17 @@ function stateOf(entry: CacheEntry): { readonly isSilent: boolean; readonly mute
 /** Leaves out the nodes whose pods still run: those of sites, and those that have lost only their agent. */
 async function findLostNodes(scope: ProblemScope): Promise<Map<string, Node>> {
   const nodes = await scope.listLookup('nodes');
-  const mute = new Set(nodes.flatMap((entry) => stateOf(entry).mute));
-  const lost = nodes.filter((entry) => stateOf(entry).isSilent && !mute.has(entry.name));
+  const tally = tallyFindings(
+    nodes.flatMap((entry) => {
+      const { findings } = stateOf(entry);
+      return findings ? [[entry.name, findings] as const] : [];
+    }),
+  );
+  const stillAnswers = ({ name }: CacheEntry): boolean => {
+    const testimony = tally.get(name);
+    return testimony !== undefined && testimony.dissenters > 0 && !isOutvoted(testimony);
+  };
+  const lost = nodes.filter((entry) => stateOf(entry).isSilent && !stillAnswers(entry));
   return new Map(lost.map(({ name, object }) => [name, object as Node]));
 }
 

@@ -3,8 +3,9 @@ import type { Mutation } from '../mutations.js';
 import type { TestedMutation } from '../tested-mutations.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
-  ['one witness is enough', 'witnesses', 'WITNESSES = 2', 'WITNESSES = 1'],
-  ["a mute node's pods move", 'witnesses', '!mute.has(node)', 'true'],
+  ['one witness is enough', 'witnesses', 'Math.min(WITNESSES,', 'Math.min(1,'],
+  ["a mute node's pods move", 'witnesses', 'DISPUTED_LOSS_MS = 60_000', 'DISPUTED_LOSS_MS = 10_000'],
+  ['one node prevents a replacement', 'witnesses', 'DISPUTED_LOSS_MS = 60_000', 'DISPUTED_LOSS_MS = Infinity'],
   ['a short loss moves pods', 'witnesses', 'LOSS_MS = 10_000', 'LOSS_MS = 1'],
   ['an explicit toleration is ignored', 'movable-workload', 'template?.tolerations?.some', 'undefined?.some'],
   ['a Recreate Deployment runs twice', 'movable-workload', 'refusalOf(deployment.object)', 'undefined'],
@@ -47,8 +48,14 @@ export const testedReplacementMutations: readonly TestedMutation[] = [
   },
   { ...RESTORER, name: 'replacement: a move back leaves too few pods', find: '>= replicas', replace: '>= 0' },
   { ...RESTORER, name: 'replacement: moves back are not counted', find: '? -1 :', replace: '? 0 :' },
-  { ...REFUSAL, name: 'replacement: a mute node is released', find: 'if (hearing)', replace: 'if (false)' },
-  { ...REFUSAL, name: 'replacement: a reachable node is released', find: 'reaching &&', replace: 'undefined &&' },
+  { ...REFUSAL, name: 'replacement: a mute node is released', find: 'if (hearing.length > 0)', replace: 'if (false)' },
+  { ...REFUSAL, name: 'replacement: a reachable node is released', find: 'reaching.length > 0', replace: 'false' },
+  {
+    ...REFUSAL,
+    name: 'replacement: one flag overrules all nodes',
+    find: '!overruled.includes(nameOf(other))',
+    replace: 'overruled.length === 0',
+  },
   {
     name: 'replacement: an upgrade turns it on',
     module: 'server/control-plane/fast-replacement-switch.js',

@@ -1,16 +1,16 @@
 import test from 'ava';
-import { findSignOfLife } from '../../../../../cli/commands/fleet/release-refusal.js';
+import { describeRefusal, findSignOfLife } from '../../../../../cli/commands/fleet/release-refusal.js';
 import type { Node } from '../../../../../schemas/meta/object.js';
 import { SITE_NODES_MAX } from '../../../../../schemas/sites/neighbors.js';
 import { aWatchingNode } from '../../../../harness/fixtures/watching-node.js';
 
 const silent = aWatchingNode('a', 'Unknown');
 const witness = aWatchingNode('b', 'True', { lost: ['a'] });
-const signWith = (...others: Node[]) => findSignOfLife(silent, [silent, ...others]);
+const signWith = (...others: Node[]) => findSignOfLife(silent, [silent, ...others])?.evidence;
 
 test('a node that reports cannot be released, even if it is NotReady', (t) => {
   for (const node of [aWatchingNode('a', 'True'), aWatchingNode('a', 'False')])
-    t.is(findSignOfLife(node, [node, witness]), 'its agent still reports to the control plane');
+    t.is(findSignOfLife(node, [node, witness], ['a', 'b'])?.evidence, 'its agent still reports to the control plane');
 });
 
 test('a silent node can be released only if every Ready neighbor has lost it', (t) => {
@@ -29,4 +29,11 @@ test('where not every node watches it, only an answer of its pods is a sign of l
   t.is(signWith(...distant, aWatchingNode('c', 'True', { mute: ['a'] })), 'its pods still answer node c');
   const unwatched = { ...silent, status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } } as Node;
   t.is(findSignOfLife(unwatched, [unwatched, distant[0]!]), undefined);
+});
+
+test('a refusal names every dissenting node, and only overruling all of them lifts it', (t) => {
+  const all = [silent, witness, aWatchingNode('c', 'True', { mute: ['a'] }), aWatchingNode('d', 'True')];
+  t.regex(describeRefusal('a', findSignOfLife(silent, all)!), /answer node c\. .* add --overrule c --overrule d$/);
+  t.deepEqual(findSignOfLife(silent, all, ['b', 'c']), { evidence: 'node d still reaches it', dissenters: ['d'] });
+  t.is(findSignOfLife(silent, all, ['c', 'd']), undefined);
 });

@@ -62,6 +62,12 @@ test('a pod does not wait for a machine that has lost only its agent', async (t)
   t.deepEqual(await findProblems(t, 'WaitsForMachine', objects), []);
 });
 
+test('one node does not hide a waiting pod whose machine two others have lost', async (t) => {
+  const witnesses = ['c', 'd'].map((name) => aWatchingNode(name, 'True', { lost: ['a'] }));
+  const objects = [dead, aWatchingNode('b', 'True', { mute: ['a'] }), ...witnesses, aPod('db', 'StatefulSet')];
+  t.is((await findProblems(t, 'WaitsForMachine', objects)).length, 1);
+});
+
 test('a pod with a built-in volume is offered the release, and its successor the restore', async (t) => {
   const pod = aPod('db', 'ReplicaSet', mounting('data'));
   const [before] = await findProblems(t, 'WaitsForMachine', [dead, ...aBuiltInVolume('data'), pod]);
