@@ -2,7 +2,7 @@
  * Which files in a data directory belong to its cluster. Other processes may keep their own directories inside it, such
  * as a node agent's ./.troupe/node, and those must survive a purge.
  */
-import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
+import { accessSync, constants, existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import {
   historyDirectory,
@@ -103,7 +103,19 @@ export function createDataDirectory(directory: string): boolean {
     throw new Error(`failed to create data directory ${displayPath(directory)}: ${reason}`);
   }
   assertWritable(directory);
+  assertNotPlanted(directory);
   return false;
+}
+
+/** In a place such as /tmp, another user can create the directory first, and then read or replace the cluster's keys. */
+function assertNotPlanted(directory: string): void {
+  const resolved = path.resolve(directory);
+  const isOpenToAll = (statSync(path.dirname(resolved)).mode & constants.S_IWOTH) !== 0;
+  const { uid } = lstatSync(resolved);
+  if (!isOpenToAll || [0, process.geteuid?.() ?? uid, Number(process.env['SUDO_UID'])].includes(uid)) return;
+  throw new Error(
+    `data directory ${displayPath(directory)} belongs to the user with ID ${uid}, in a place where anyone can create it: run as its owner, or choose another directory with --data`,
+  );
 }
 
 /** Idempotent, and never throws. */

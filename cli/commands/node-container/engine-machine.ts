@@ -4,6 +4,7 @@
  * Desktop supports neither for bind mounts, so the container mounts what it needs from that namespace itself.
  */
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -22,7 +23,7 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 import { perlArguments } from '../../../runtime/programs/perl-script.js';
 import { type ProgramError, runProgram } from '../../../runtime/programs/run-program.js';
 import { nodeContainerName } from '../../../server/node/container/container-record.js';
-import { ENGINE_SOCKET } from '../../../server/node/container/messages.js';
+import { ENGINE_SOCKET, VOLUME_MOUNT } from '../../../server/node/container/messages.js';
 import { findEngineProblem } from '../../../server/node/runtimes/docker-engine.js';
 
 /** Node cannot change its mount namespace. The arguments are a process in the engine's namespace, and an operation. */
@@ -85,6 +86,8 @@ export class EngineMachine {
     if (!own) throw new Error("the socket on the engine's machine belongs to another Docker Engine");
     const [, parent = ''] = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${own.State.Pid}/status`, 'utf8')) ?? [];
     const machine = new EngineMachine(parent, `/run/${name}`, own.HostConfig.NetworkMode!);
+    // On the engine's machine, the volume's root hides the mode of its mount point. The engine creates it for everyone.
+    chmodSync(VOLUME_MOUNT, 0o700);
     if (existsSync(MOUNTED_MARK)) return machine;
     const { Mountpoint } = await engine.call((api) => api.getVolume(name).inspect());
     const { DockerRootDir = '/var/lib/docker' }: DockerInfo = await engine.call((api) => api.info());

@@ -70,9 +70,9 @@ export class LogMirror {
       for (const { name, bytes, next } of pieces) {
         const file = path.join(this.directory, path.basename(name));
         rotateLog(file);
-        appendFileSync(file, bytes);
+        appendFileSync(file, bytes, { mode: 0o600 });
         this.#cursors = { ...this.#cursors, [name]: next };
-        writeFileSync(path.join(this.directory, CURSORS_FILE), JSON.stringify(this.#cursors));
+        writeFileSync(path.join(this.directory, CURSORS_FILE), JSON.stringify(this.#cursors), { mode: 0o600 });
       }
     } catch {
       // The next poll brings the same lines.

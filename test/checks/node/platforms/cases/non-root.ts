@@ -42,6 +42,11 @@ export const platform: Platform = {
     });
     await runMainJob({ kubectl: user.kubectl, ingress: INGRESS }, progress);
     await progress.step('A locally built image, subPath and hostPath', () => checkLocalImageAndVolumes(machine, user));
+    await progress.step("Other users cannot enter the node's volume", async () => {
+      const { Volumes } = await machine.docker.listVolumes();
+      const volume = Volumes.find(({ Name }) => Name.startsWith('troupe-node-'))!;
+      assert.equal((await machine.onEngineMachine(`stat -c %a /run/${volume.Name}`)).trim(), '700');
+    });
     await progress.step('Ctrl-C keeps the pods, and the next start asks nothing', async () => {
       const ids = await containerIds(user);
       first.types('\u0003');
