@@ -1,9 +1,17 @@
-/** The NATS keys and Redis passwords of a distributed cluster. Each is created at its first use. */
+/** The NATS keys and Redis passwords of a distributed cluster, each created at its first use, and the servers' certificate. */
 import path from 'node:path';
 import type { UserKey } from '../../bus/user-keys.js';
+import { type CertificateAndKey, makeCertificate } from '../../gateway/access/certificate.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { distributedPath } from '../../server/distributed/layout.js';
+import type { ProcessPorts } from '../../server/process/process-ports.js';
 import { type Member, memberId } from '../permissions/members.js';
 import { ensurePassword, ensureUserKey, makePrivateDirectory } from '../permissions/secret-files.js';
+import { LOOPBACK } from './choose-ports.js';
+
+const DAY_MS = 86_400_000;
+/** In both directions: longer than any supervisor runs, and than any clock is wrong. */
+const CERTIFICATE_DAYS = 3_650;
 
 export class Credentials {
   readonly #directory: string;
@@ -12,6 +20,28 @@ export class Credentials {
 
   constructor(dataDirectory: string) {
     this.#directory = makePrivateDirectory(distributedPath(dataDirectory, 'keys'));
+  }
+
+  get certificateFile(): string {
+    return path.join(this.#directory, 'servers.crt');
+  }
+
+  /**
+   * Replaces the certificate of NATS and Redis, which is the only one that their clients trust. Any local user can
+   * listen on the port of a server that is restarting, and would otherwise get passwords and command the agents.
+   */
+  renewCertificate({ clock, random }: Pick<ProcessPorts, 'clock' | 'random'>): CertificateAndKey {
+    const made = makeCertificate({
+      commonName: 'Troupe servers',
+      dnsNames: ['localhost'],
+      addresses: [LOOPBACK],
+      use: 'server',
+      notBeforeMs: clock.now() - CERTIFICATE_DAYS * DAY_MS,
+      notAfterMs: clock.now() + CERTIFICATE_DAYS * DAY_MS,
+      serial: random.bytes(16),
+    });
+    writeFileAtomicSync(this.certificateFile, made.certificatePem, 0o600);
+    return made;
   }
 
   keyFile(member: Member): string {

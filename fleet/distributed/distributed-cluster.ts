@@ -66,7 +66,7 @@ export class DistributedCluster {
   }
 
   get #busUrl(): string {
-    return `nats://${LOOPBACK}:${this.plan.ports.nats}`;
+    return `tls://${LOOPBACK}:${this.plan.ports.nats}`;
   }
 
   #assemble(): { readonly membership: Membership; readonly faults: PartFaults } {
@@ -90,7 +90,8 @@ export class DistributedCluster {
     });
     const marks = new OutageMarks(faults, objects, ports.clock);
     marks.update(); // An earlier supervisor may have died during a fault.
-    const specs = new PartSpecs(plan, new Credentials(plan.dataDirectory));
+    const credentials = new Credentials(plan.dataDirectory);
+    const specs = new PartSpecs(plan, credentials, credentials.renewCertificate(ports));
     const membership = new Membership({ plan, specs, parts, nodes, faults, objects, clock: ports.clock });
     this.#cleanups.push(
       () => starter.close(),

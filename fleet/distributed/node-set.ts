@@ -1,6 +1,7 @@
 /** What the supervisor keeps for each node: its uplink, its containers, and its ports on localhost. */
 import type { Socket } from 'node:net';
 import path from 'node:path';
+import { ReservedPorts } from '../../networking/services/reserved-ports.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { tryReadDirectory } from '../../runtime/process/try-read.js';
 import { distributedDirectory, distributedPath, type LayoutNode, nodeIdOf } from '../../server/distributed/layout.js';
@@ -10,7 +11,7 @@ import type { Isolation } from '../../server/node/container/messages.js';
 import { eventLogFile, excessEventLogFile } from '../../server/process/event-log.js';
 import { fileLogger } from '../../server/process/file-logger.js';
 import type { ProcessPorts } from '../../server/process/process-ports.js';
-import type { ClusterPlan } from './plan-cluster.js';
+import { type ClusterPlan, serversOf } from './plan-cluster.js';
 import { Uplink } from './uplink.js';
 
 export interface OpenNode extends LayoutNode {
@@ -41,6 +42,7 @@ export class NodeSet {
     this.#loopback = new LoopbackPorts(
       (port, socket) => this.#forward(port, socket),
       (line) => ports.progress.print(line),
+      new ReservedPorts(serversOf(plan)),
     );
     this.#offering = this.#offerPorts().catch(() => {}); // It ends by the abort.
   }

@@ -1,6 +1,7 @@
 /** The command line and the files of each part of a distributed cluster. */
 import path from 'node:path';
 import type { UserKey } from '../../bus/user-keys.js';
+import type { CertificateAndKey } from '../../gateway/access/certificate.js';
 import { joinHostPort } from '../../schemas/addresses/listen-address.js';
 import type { PartKind } from '../../schemas/messages/supervisor.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
@@ -13,7 +14,7 @@ import { serverUserLines, storeUserLine } from '../permissions/redis-users.js';
 import type { ProcessSpec } from '../supervisor/supervisor.js';
 import { LOOPBACK } from './choose-ports.js';
 import type { Credentials } from './credentials.js';
-import type { ClusterPlan } from './plan-cluster.js';
+import { type ClusterPlan, serversOf } from './plan-cluster.js';
 
 export interface PartSpec extends ProcessSpec {
   readonly kind: PartKind;
@@ -22,6 +23,8 @@ export interface PartSpec extends ProcessSpec {
 }
 
 export const BUS_KEY_FILE = 'bus.nkey';
+export const CERTIFICATE_FILE = 'servers.crt';
+const TLS_KEY_FILE = 'servers.key';
 const PASSWORD_FILE = 'store.password';
 const KUBELET_PORT = 10_250;
 
@@ -36,6 +39,7 @@ export class PartSpecs {
   constructor(
     private readonly plan: ClusterPlan,
     private readonly credentials: Credentials,
+    private readonly certificate: CertificateAndKey,
   ) {}
 
   /** In the order in which they start. They stop in the reverse order, each group at once. */
@@ -49,8 +53,13 @@ export class PartSpecs {
     const { cluster, ports } = this.plan;
     const members = [HOSTS, GATEWAY, OPERATOR, ...stayingNodes(layout).map(memberOf)];
     const account = natsAccount(cluster, { members, allowChaos: true }, (member) => this.#key(member).publicKey);
-    const lines = [`listen: "${LOOPBACK}:${ports.nats}"`, 'authorization { timeout: 30 }', `accounts {\n${account}}`];
-    const files = { 'nats.conf': `${lines.join('\n')}\n` };
+    const lines = [
+      `listen: "${LOOPBACK}:${ports.nats}"`,
+      `tls { cert_file: "${CERTIFICATE_FILE}", key_file: "${TLS_KEY_FILE}", timeout: 30 }`,
+      'authorization { timeout: 30 }',
+      `accounts {\n${account}}`,
+    ];
+    const files = { ...this.#tlsFiles, 'nats.conf': `${lines.join('\n')}\n` };
     return { ...this.#server('nats'), args: ['--config', 'nats.conf'], files, reload: 'SIGHUP' };
   }
 
@@ -59,7 +68,11 @@ export class PartSpecs {
     const password = (name: string): string => this.credentials.password(name);
     const lines = [
       `bind ${LOOPBACK}`,
-      `port ${ports.redis}`,
+      'port 0',
+      `tls-port ${ports.redis}`,
+      `tls-cert-file ${CERTIFICATE_FILE}`,
+      `tls-key-file ${TLS_KEY_FILE}`,
+      'tls-auth-clients no',
       'dir ./',
       'appendonly yes',
       'appendfsync always',
@@ -69,7 +82,16 @@ export class PartSpecs {
       storeUserLine(cluster, 'host', 'host', password('host')),
       storeUserLine(cluster, 'gateway', 'gateway', password('gateway')),
     ];
-    return { ...this.#server('redis'), args: ['redis.conf'], files: { 'redis.conf': `${lines.join('\n')}\n` } };
+    const files = { ...this.#tlsFiles, 'redis.conf': `${lines.join('\n')}\n` };
+    return { ...this.#server('redis'), args: ['redis.conf'], files };
+  }
+
+  get #tlsFiles(): Readonly<Record<string, string>> {
+    return { [CERTIFICATE_FILE]: this.certificate.certificatePem, [TLS_KEY_FILE]: this.certificate.keyPem };
+  }
+
+  #busFiles(member: Member): Readonly<Record<string, string>> {
+    return { [BUS_KEY_FILE]: this.#key(member).seed, [CERTIFICATE_FILE]: this.certificate.certificatePem };
   }
 
   #server(kind: 'nats' | 'redis'): Pick<PartSpec, 'kind' | 'name' | 'command'> {
@@ -96,14 +118,16 @@ export class PartSpecs {
     const { cluster, ports, flags } = this.plan;
     const args = [
       ...this.#identity(name),
-      `--bus=nats://${LOOPBACK}:${ports.nats}`,
+      `--bus=tls://${LOOPBACK}:${ports.nats}`,
+      `--ca-file=${CERTIFICATE_FILE}`,
       `--bus-nkey-file=${BUS_KEY_FILE}`,
-      `--store=redis://${cluster}.${kind}@${LOOPBACK}:${ports.redis}`,
+      `--store=rediss://${cluster}.${kind}@${LOOPBACK}:${ports.redis}`,
+      `--store-ca-file=${CERTIFICATE_FILE}`,
       `--store-password-file=${PASSWORD_FILE}`,
       ...own,
       ...flags[kind],
     ];
-    const files = { [BUS_KEY_FILE]: this.#key(member).seed, [PASSWORD_FILE]: this.credentials.password(kind) };
+    const files = { ...this.#busFiles(member), [PASSWORD_FILE]: this.credentials.password(kind) };
     return { kind, name, command: kind, args, files };
   }
 
@@ -121,8 +145,10 @@ export class PartSpecs {
     const { hasRealNodes, flags } = this.plan;
     const isGiven = (word: string): boolean => flags.node.some((given) => flagOf(given) === flagOf(word));
     const defaults = (hasRealNodes ? real : ['--runtime=simulated', '--exact-name']).filter((word) => !isGiven(word));
-    const args = [...this.#identity(name), ...defaults, ...flags.node];
-    const files = { [BUS_KEY_FILE]: this.#key(memberOf(node)).seed };
+    // The agent tells the owners of Services why these ports are not forwarded from localhost.
+    const reserved = serversOf(this.plan).map(({ port }) => joinHostPort(LOOPBACK, port));
+    const args = [...this.#identity(name), `--control-plane-endpoints=${reserved.join()}`, ...defaults, ...flags.node];
+    const files = this.#busFiles(memberOf(node));
     return { kind: 'node', name, site, command: 'node', args, files, group: 'nodes' };
   }
 

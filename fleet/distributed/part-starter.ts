@@ -5,7 +5,7 @@ import { ProcessLauncher } from '../supervisor/launcher.js';
 import type { RunningProcess } from '../supervisor/supervisor.js';
 import { LOOPBACK } from './choose-ports.js';
 import type { NodeSet } from './node-set.js';
-import { BUS_KEY_FILE, type PartSpec } from './part-specs.js';
+import { BUS_KEY_FILE, CERTIFICATE_FILE, type PartSpec } from './part-specs.js';
 import type { ClusterPlan } from './plan-cluster.js';
 import { ProcessGuard } from './process-guard.js';
 
@@ -47,14 +47,20 @@ export class PartStarter {
 
   #startNode(spec: PartSpec, events: PartEvents): RunningProcess {
     const { container, busPort } = this.nodes.get(spec.name);
-    const own = ['--data=.', `--bus=nats://${LOOPBACK}:${busPort}`, `--bus-nkey-file=${BUS_KEY_FILE}`];
+    const own = [
+      '--data=.',
+      `--bus=tls://${LOOPBACK}:${busPort}`,
+      `--ca-file=${CERTIFICATE_FILE}`,
+      `--bus-nkey-file=${BUS_KEY_FILE}`,
+    ];
     if (!container) return this.#startTroupe({ ...spec, args: [...spec.args, ...own] }, events);
     try {
       this.writeFiles({ ...spec, files: {} }); // The directory of its log.
     } catch {
       // A full disk must not stop the node.
     }
-    return container.startAgent({ flags: spec.args, busKey: spec.files[BUS_KEY_FILE]! }, events);
+    const [busKey, busCertificate] = [spec.files[BUS_KEY_FILE]!, spec.files[CERTIFICATE_FILE]!];
+    return container.startAgent({ flags: spec.args, busKey, busCertificate }, events);
   }
 
   #startTroupe(spec: PartSpec, events: PartEvents): RunningProcess {

@@ -1,5 +1,6 @@
 /** Decides everything about a start of a distributed cluster, and refuses what cannot work, before anything starts. */
 import { totalmem } from 'node:os';
+import { localServers, type OwnServer } from '../../networking/services/reserved-ports.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { assertClusterName } from '../../server/cluster/settings.js';
@@ -77,6 +78,12 @@ export async function planCluster(
   await engine?.ensureImages(servers === 'engine', progress);
   return { dataDirectory, cluster, apiHost, layout, hasRealNodes, flags, ports, memory, engine };
 }
+
+/** The servers that the supervisor restarts on the same port. */
+export const serversOf = ({ apiHost, ports }: Pick<ClusterPlan, 'apiHost' | 'ports'>): OwnServer[] => [
+  ...localServers(apiHost, ports.api, ports.dashboard),
+  ...[ports.nats, ports.redis].map((port) => ({ host: LOOPBACK, port })),
+];
 
 /** Prefers this machine's programs. Throws if they are needed and missing. */
 function locateServers(before: Layout | undefined, hasEngine: boolean): Layout['servers'] {

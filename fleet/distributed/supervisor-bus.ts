@@ -20,7 +20,10 @@ type Address = Pick<DistributedStatus, 'bus' | 'cluster'> & { readonly dataDirec
 const CHANGE_MS_MAX = 420_000;
 
 function connect({ dataDirectory, ...address }: Address, member: Member, ports: ProcessPorts): Promise<NatsBus> {
-  return openBus({ ...address, busNkeyFile: new Credentials(dataDirectory).keyFile(member) }, member, ports);
+  const credentials = new Credentials(dataDirectory);
+  // The running supervisor may be of a release without TLS.
+  const caFile = address.bus.startsWith('tls:') ? credentials.certificateFile : undefined;
+  return openBus({ ...address, busNkeyFile: credentials.keyFile(member), caFile }, member, ports);
 }
 
 /** Returns the connection, which the caller closes. */

@@ -4,8 +4,10 @@
  */
 import type { StoreRoute } from '../../runtime/snapshots/redis/store-route.js';
 import { storeLocation } from '../../runtime/snapshots/redis/store-url.js';
+import { isWildcardHost, parseHost } from '../../schemas/addresses/listen-address.js';
 import type { MachineRole } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode, storeEndpoint } from '../../schemas/fleet/machines.js';
+import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { BUS_URLS_FILE, STORE_ROUTE_FILE } from '../../server/process/machine-directories.js';
 import { joinAddresses } from '../state/join-addresses.js';
 import { hostIn } from '../state/url-host.js';
@@ -46,4 +48,14 @@ function controlPlaneEndpoints(
     ...(storeAddress ? [`${hostIn(storeAddress.address)}:${ports.redis}`] : []),
     ...(apiAddress ? [`${hostIn(apiAddress.address)}:${ports.api}`] : []),
   ].join(',');
+}
+
+/** Returns the agent's flag that reserves the port of `--dashboard-url`, without which the gateway does not start. */
+export function reserveDashboard(fleet: Fleet, { flags }: SettingValues): string[] {
+  const [url, listen] = [flags['--dashboard-url']?.at(-1), flags['--dashboard-listen']?.at(-1)];
+  const address = (fleet.nonVoting ?? localControlPlaneNode(fleet))?.address;
+  if (url === undefined || address === undefined) return [];
+  if (listen && !isWildcardHost(parseHost(listen) ?? '')) return [`--control-plane-endpoints=${listen}`];
+  const port = listen?.split(':').at(-1) ?? (new URL(url).port || '443');
+  return [`--control-plane-endpoints=${hostIn(address)}:${port}`];
 }

@@ -24,7 +24,7 @@ import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
-import { busAddresses, storeAddresses } from './process-addresses.js';
+import { busAddresses, reserveDashboard, storeAddresses } from './process-addresses.js';
 import { natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { ProcessSpec } from './supervisor.js';
 
@@ -80,7 +80,10 @@ export function buildProcessSpecs(
     })),
     ...hostProcesses(fleet).map(hostSpec),
     ...(servesApi(fleet) ? [{ ...troupe('gateway', [...api, ...years]), virtualIp }] : []),
-    withPublicPort(troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]), fleet),
+    withPublicPort(
+      troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`, ...reserveDashboard(fleet, settings)]),
+      fleet,
+    ),
   ];
 }
 

@@ -8,6 +8,7 @@ import { announcerOf } from '../../schemas/addresses/balancer-pool.js';
 import { externalAddressOf } from '../../schemas/addresses/external-address.js';
 import { portText } from './frontends.js';
 import { takenPortsOf } from './node-network-condition.js';
+import { ownerOnEveryNode } from './reserved-ports.js';
 
 /** More addresses than this in a status would not be useful. */
 const ADDRESSES_MAX = 100;
@@ -79,6 +80,12 @@ export interface BalancerPlan {
   readonly obstacles: readonly string[];
 }
 
+function describeTakenPorts(node: string, ports: readonly string[]): string {
+  const reserved = ports.find(ownerOnEveryNode);
+  if (reserved) return `Troupe reserves port ${reserved} of the nodes for ${ownerOnEveryNode(reserved)}`;
+  return `a process on node ${node} is already listening on port ${ports.join(', ')}`;
+}
+
 /**
  * `others` are the Services that request some of the same ports; a current holder keeps them. `served` lists the nodes
  * with ready endpoints if externalTrafficPolicy is Local.
@@ -96,7 +103,7 @@ export function planBalancer(
     service.addresses.length === 0 && addresses.some((address) => !known.has(address));
   const isFree = ({ name, address, externalAddress = address, taken }: BalancerNode): boolean => {
     const own = service.ports.filter((port) => taken.includes(port));
-    if (own.length > 0) obstacles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
+    if (own.length > 0) obstacles.add(describeTakenPorts(name, own));
     const rival = others.find(
       (other) => isMoving(other) || [address, externalAddress].some((one) => other.addresses.includes(one)),
     );

@@ -12,6 +12,7 @@ import {
   type NodeLocation,
 } from './choose-endpoints.js';
 import { allPortsFrontend } from './all-ports.js';
+import type { ReservedPorts } from './reserved-ports.js';
 
 /**
  * The source of a frontend, in order of precedence: an external address never displaces one that the cluster allocated.
@@ -56,6 +57,9 @@ export interface NodeNetworkContext extends NodeLocation {
   readonly api?: ApiRoute | undefined;
   /** The servers whose traffic external IPs must not capture, besides the API's endpoints. */
   readonly controlPlane?: readonly { readonly host: string; readonly port: number }[] | undefined;
+  readonly reserved?: ReservedPorts | undefined;
+  /** Whether a load balancer's TCP ports are also forwarded from the user's localhost. */
+  readonly isOnLocalhost?: (service: ServiceItem) => boolean;
   /** The node runs no DNS server, so only pods serve the DNS Service. */
   readonly isDnsExternal?: boolean;
 }

@@ -16,6 +16,7 @@ const UNSERVED = 'OnlyPodsAreConnected';
 // Released versions parse this part of the message, so its wording must not change.
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 const REFUSED = '; external IPs are not routed where the control plane listens: ';
+const WITHHELD = '; Services do not get these ports, which Troupe reserves: ';
 const UNDELIVERED = '; the network does not deliver these load balancer addresses: ';
 const CONTESTED = '; other devices have these load balancer addresses: ';
 const LOST = '; stacks publish ports on addresses that the node no longer has: ';
@@ -24,6 +25,15 @@ const AT = ' at ';
 
 /** An entry of `taken` for an external IP, such as `6443/TCP at 192.0.2.1`. */
 export const refusedEndpointText = (port: string, address: string): string => `${port}${AT}${address}`;
+
+/** The entries of `taken` for a reserved port, such as `6443/TCP on localhost`. */
+export const onLocalhost = (port: string): string => `${port} on localhost`;
+export const asNodePort = (port: string): string => `${port} as a node port`;
+
+function kindOfEntry(entry: string): 'refused' | 'withheld' | 'ports' {
+  if (entry.includes(AT)) return 'refused';
+  return entry.includes(' ') ? 'withheld' : 'ports';
+}
 
 /** The addresses of stacks' ports that a node lacks. */
 export interface LostAddresses {
@@ -52,12 +62,13 @@ export function toNetworkCondition(
   conflicts: ReadonlyMap<string, string> = new Map(),
 ): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
-  const { refused, ports } = Object.groupBy(taken, (entry) => (entry.includes(AT) ? 'refused' : 'ports'));
+  const { refused, withheld, ports } = Object.groupBy(taken, kindOfEntry);
   const exceptions =
     (undelivered.length > 0 ? UNDELIVERED + undelivered.join(', ') : '') +
     (conflicts.size > 0 ? CONTESTED + Array.from(conflicts, (entry) => entry.join(AT)).join(', ') : '') +
     (lost ? LOST + lost.addresses.join(', ') + LOST_SINCE + formatTime(lost.sinceMs) : '') +
     (refused ? REFUSED + refused.join(', ') : '') +
+    (withheld ? WITHHELD + withheld.join(', ') : '') +
     (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
   return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
 }
@@ -93,6 +104,9 @@ export function refusedEndpointsOf(node: Node): readonly { readonly port: string
     .map((entry) => entry.split(AT))
     .map(([port = '', address = '']) => ({ port, address }));
 }
+
+/** Reads back its entries for reserved ports. */
+export const withheldPortsOf = (node: Node): readonly string[] => listAfter(WITHHELD, node);
 
 export const undeliveredAddressesOf = (node: Node): readonly string[] => listAfter(UNDELIVERED, node);
 

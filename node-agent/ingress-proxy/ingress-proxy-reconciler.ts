@@ -290,18 +290,16 @@ export class IngressProxyReconciler {
     table: RoutingTable,
     driver: ProxyDriver,
   ): Promise<ProxyNodeContext & { readonly taken: ReadonlySet<string> }> {
-    const { directory, addresses, ports, reservedPort, clock, makeCertificate } = this.deps;
+    const { directory, addresses, ports, reserved, clock, makeCertificate } = this.deps;
     const podsAddress = this.#podsAddress;
     const own = await driver.listenAddresses();
-    const isFree = (address: string) => !own.has(address);
-    const taken = await findUnavailableAddresses(
-      table.listeners.flatMap((listener) => listenAddressesOf(listener, this.deps)).filter(isFree),
-    );
+    const wanted = table.listeners.flatMap((listener) => listenAddressesOf(listener, this.deps));
+    const taken = await findUnavailableAddresses(wanted, own, reserved);
     const forPods = table.listeners.flatMap((listener) =>
-      podListenAddressesOf(listener, { addresses, ports, podsAddress, reservedPort }),
+      podListenAddressesOf(listener, { addresses, ports, podsAddress }),
     );
     // These do not affect external clients.
-    const takenFromPods = await findUnavailableAddresses(forPods.filter(isFree));
+    const takenFromPods = await findUnavailableAddresses(forPods, own, reserved);
     const before = new Set(this.#unavailableListeners(table, this.#taken).map(({ place }) => place));
     for (const { place, why } of this.#unavailableListeners(table, taken))
       if (!before.has(place))
@@ -312,7 +310,6 @@ export class IngressProxyReconciler {
       addresses,
       podsAddress,
       ports,
-      reservedPort,
       taken: new Set([...taken, ...takenFromPods].map(({ place }) => place)),
       ownCertificate: this.#ownCertificate,
       user: ownUser(),

@@ -12,6 +12,7 @@ import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-fe
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
+import type { ReservedPorts } from '../../networking/services/reserved-ports.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { IngressProxyReconciler } from './ingress-proxy-reconciler.js';
 import type { ProxySettings } from './haproxy/proxy-settings.js';
@@ -31,8 +32,7 @@ export interface IngressProxyDependencies {
   readonly reachedAt: readonly string[];
   /** Replacements for ports 80 and 443. */
   readonly ports?: Readonly<Record<number, number>> | undefined;
-  /** A port that the machine needs on all its addresses. */
-  readonly reservedPort?: number | undefined;
+  readonly reserved?: ReservedPorts | undefined;
   readonly settings?: ProxySettings | undefined;
   /** Returns HAProxy's path, or why it is unavailable. May prompt on the terminal to install it. */
   readonly executable: () => Promise<{ readonly path: string } | { readonly reason: string }>;

@@ -2,12 +2,25 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { BlockList, createServer } from 'node:net';
 import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
+import type { ReservedPorts } from '../../networking/services/reserved-ports.js';
 import { tryReadText } from '../../runtime/process/try-read.js';
 
-/** Returns those of the addresses (`127.0.0.1:80`) that cannot be bound now. Each is bound briefly and released. */
-export async function findUnavailableAddresses(addresses: readonly string[]): Promise<UnavailableAddress[]> {
-  const tried = await Promise.all(addresses.map(async (place) => ({ place, code: await failureAt(place) })));
-  return tried.flatMap(({ place, code }) => (code === undefined ? [] : [{ place, why: reasonOf(place, code) }]));
+/**
+ * Returns those of the addresses (`127.0.0.1:80`) that are reserved or cannot be bound now. Each is bound briefly and
+ * released, unless it is reserved or the proxy has it already.
+ */
+export async function findUnavailableAddresses(
+  addresses: readonly string[],
+  own: ReadonlySet<string> = new Set(),
+  reserved?: ReservedPorts,
+): Promise<UnavailableAddress[]> {
+  const check = async (place: string): Promise<UnavailableAddress[]> => {
+    const owner = reserved?.at(hostOf(place)).get(`${portOf(place)}/TCP`);
+    if (owner) return [{ place, why: `Troupe reserves the port for ${owner}` }];
+    const code = own.has(place) ? undefined : await failureAt(place);
+    return code === undefined ? [] : [{ place, why: reasonOf(place, code) }];
+  };
+  return (await Promise.all(addresses.map(check))).flat();
 }
 
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));

@@ -2,6 +2,8 @@
  * `troupe up --bus … --store …`: runs a host, a gateway and a node agent in one process. More processes can join the
  * same cluster.
  */
+import { localServers } from '../../networking/services/reserved-ports.js';
+import { busEndpoints } from './bus-endpoints.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { Node } from '../../schemas/meta/object.js';
@@ -113,6 +115,10 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     network,
     isMultiNode: true,
     ingressProxy,
+    controlPlaneEndpoints: [
+      ...localServers(options.api.host, served.port, dashboardPort),
+      ...busEndpoints(options.bus, undefined),
+    ],
   };
   if (options.controllers !== false) {
     const machine = await startMachine(options.machine, { ...context, bus, containment, ...location });

@@ -51,9 +51,9 @@ export class LocalServer {
     const path = findExecutable(program);
     this.error = path ? undefined : `${program} is not installed (Debian: apt-get install ${program})`;
     if (!path) return;
-    this.port = await freePort(this.port || port).catch(() => freePort(0));
+    this.port = await freePortOrAny(this.port || port);
     this.#failures = 0;
-    this.#spawn(path, [...args, `--web.listen-address=${this.address}`, '--log.level=warn']);
+    this.#spawn(path, args);
   }
 
   /** Resolves when the process has exited. Idempotent. */
@@ -82,7 +82,7 @@ export class LocalServer {
   #spawn(path: string, args: readonly string[]): void {
     const { program, asNobody, clock, logger } = this.options;
     const user = asNobody && process.getuid?.() === 0 ? ['--reuid=65534', '--regid=65534', '--clear-groups'] : [];
-    const child = startProgram(path, args, {
+    const child = startProgram(path, [...args, `--web.listen-address=${this.address}`, '--log.level=warn'], {
       parentDeathSignal: 'SIGTERM',
       privileges: ['--no-new-privs', ...user],
       stdio: ['ignore', 'ignore', 'pipe'],
@@ -102,10 +102,21 @@ export class LocalServer {
       this.error = `${program} exited with ${signal ?? `code ${code}`}: ${output.trim().split('\n').at(-1)}`;
       logger.warn({ error: this.error }, 'restarting a monitoring server');
       if (clock.monotonic() - startedMs > 60_000) this.#failures = 0;
-      this.#retry = clock.after(backOffMs(this.#failures++, 1_000, 60_000), () => this.#spawn(path, args));
+      this.#retry = clock.after(backOffMs(this.#failures++, 1_000, 60_000), () => void this.#restart(path, args));
     });
   }
+
+  /** Moves to another port if a Service or another user has taken the server's since it exited. */
+  async #restart(path: string, args: readonly string[]): Promise<void> {
+    const retry = this.#retry;
+    const port = await freePortOrAny(this.port).catch(() => this.port);
+    if (this.#retry !== retry) return; // It was stopped meanwhile.
+    this.port = port;
+    this.#spawn(path, args);
+  }
 }
+
+const freePortOrAny = (wanted: number): Promise<number> => freePort(wanted).catch(() => freePort(0));
 
 async function freePort(wanted: number): Promise<number> {
   const server = createServer().listen(wanted, LOOPBACK);

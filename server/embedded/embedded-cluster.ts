@@ -2,6 +2,7 @@
  * A whole cluster in one process: LMDB, in-memory bus, control plane, gateway and node agent. They stop in the reverse
  * of their start order.
  */
+import { localServers } from '../../networking/services/reserved-ports.js';
 import path from 'node:path';
 import type { DependencyContainer } from 'tsyringe';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
@@ -258,6 +259,7 @@ async function startComponents(
     services6,
     policies,
     ingressProxy,
+    controlPlaneEndpoints: localServers(host, served.port, dashboardPort),
   };
   if (!areControllersOff) {
     const machine = await startMachine(options.machine, { ...context, bus, containment, ...location });

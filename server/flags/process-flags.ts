@@ -264,7 +264,7 @@ export function defineNode(program: Command): Command {
     )
     .option(
       '--control-plane-endpoints <list>',
-      "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
+      'HOST:PORT of servers whose ports Services and Gateways must not take, besides --bus',
       (list: string, before?: readonly object[]) => [...(before ?? []), ...list.split(',').map(parseHostAndPort)],
     )
     .option(

@@ -15,8 +15,8 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags, proxySettingsOf } from '../flags/ingress-proxy-flags.js';
-import { PUBLIC_PORT_VARIABLE } from '../../schemas/fleet/public-endpoint.js';
 import type { MachineDependencies } from './machine.js';
+import { reservedPortsOf } from './reserved-machine-ports.js';
 import { furtherOwnAddress, machineAddress } from '../process/machine-address.js';
 import { tryReadJson } from '../../runtime/process/try-read.js';
 
@@ -62,7 +62,7 @@ export function openIngressProxy(
       directory,
       ...proxyAddressesOf(deps),
       ports: http && https ? { 80: http, 443: https } : undefined,
-      reservedPort: Number(process.env[PUBLIC_PORT_VARIABLE]) || undefined,
+      reserved: reservedPortsOf(deps),
       settings: proxySettingsOf(flags),
       onListening,
       requestLog: requestLogIn(dataDirectory, clock),

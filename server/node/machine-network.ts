@@ -5,6 +5,7 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import type { ReservedPorts } from '../../networking/services/reserved-ports.js';
 import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import type { PodInterfaces } from '../../node-agent/containers/pod-interfaces.js';
 import type { NftHostPorts } from '../../node-agent/network/host-ports/nft-host-ports.js';
@@ -225,13 +226,14 @@ export async function openGuardedLinks(
 export async function openHostPorts(
   { dataDirectory, clusterId, clock, logger }: NetworkDependencies,
   network: MachineNetwork | undefined,
+  reserved: ReservedPorts,
 ): Promise<NftHostPorts | undefined> {
   if (!network && (readPersisted(dataDirectory)?.pods === undefined || process.geteuid?.() !== 0)) return undefined;
   const [{ NftHostPorts: Ports }, { portTableOf }] = await Promise.all([
     import('../../node-agent/network/host-ports/nft-host-ports.js'),
     import('../../node-agent/network/node-network.js'),
   ]);
-  return new Ports(portTableOf(clusterId), clock, logger);
+  return new Ports(portTableOf(clusterId), clock, logger, reserved);
 }
 
 /** Call this after the cluster's containers are removed. Idempotent. */

@@ -108,7 +108,7 @@ export interface MachineDependencies extends Contained {
   readonly isMultiNode?: boolean;
   /** Where the ingress proxy listens. `host` defaults to the machine's address. */
   readonly ingressProxy?: { readonly host?: string; readonly isOff?: boolean };
-  /** The servers whose traffic a Service's external IPs must not capture. */
+  /** The servers whose ports and traffic no Service, Gateway or pod may take. */
   readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
   /** Whether NetworkPolicies are enforced. */
   readonly policies?: boolean;
@@ -133,7 +133,7 @@ export interface MachineDependencies extends Contained {
     /** Asks `troupe up`, which can reach the user's keychain. */
     readonly logins: FindLogins;
     readonly userLink: NodeContainerLink;
-    readonly annotations: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
   };
 }
 

@@ -33,6 +33,7 @@ import { addressesOf, diskOf, isInUserNamespace, machineIds, podsMaxOf } from '.
 import { openExternalNetwork, openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { NodeAddress, servedAddresses } from './node-address.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
+import { reservedPortsOf } from './reserved-machine-ports.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
 import { openNodeParts } from './open-node-parts.js';
@@ -92,7 +93,10 @@ export async function startRealMachine(
   const policies = (deps.policies ?? true) && !arePoliciesExternal;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
-  const hostPorts = await openHostPorts(deps, network);
+  const reservedPorts = reservedPortsOf(deps);
+  const hostPorts = await openHostPorts(deps, network, reservedPorts);
+  // In a shared cluster, whoever may create a Service could take the loopback ports of every node's servers.
+  const relaysPublishedPorts = network !== undefined && !deps.isMultiNode && !inContainer;
   const { exporter, ...agentFeatures } = await openNodeParts({
     ...deps,
     logLimits: machine.logs,
@@ -298,11 +302,12 @@ export async function startRealMachine(
       },
       isDnsExternal,
       controlPlane: deps.controlPlaneEndpoints,
+      reserved: reservedPorts,
+      isOnLocalhost: ({ isPublished }) => inContainer !== undefined || (relaysPublishedPorts && isPublished === true),
     };
   });
   guarded?.follow(agent.feeds);
-  // In a shared cluster, whoever may create a Service could take the loopback ports of every node's servers.
-  if (network && !deps.isMultiNode && !inContainer) hostPorts?.followPublishedPorts(agent.feeds);
+  if (relaysPublishedPorts) hostPorts?.followPublishedPorts(agent.feeds);
   ingressProxy.follow(agent, deps.ingressProxy?.isOff);
   address.onMove(async () => {
     ingressProxy.moveTo(proxyAddressesOf(deps));

@@ -14,6 +14,7 @@ import { testedNeighborMutations } from './neighbors/neighbor-mutations.js';
 import { testedReplacementMutations } from './replacement/replacement-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
+import { nodeGuardMutations } from './node-guard-mutations.js';
 import { nodeJobMutations } from './node-job-mutations.js';
 import { testedBackupMutations } from './backups/backup-mutations.js';
 
@@ -35,6 +36,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...stackServiceMutations,
   ...testedHealingMutations,
   ...testedNeighborMutations,
+  ...nodeGuardMutations,
   {
     name: 'distributed: a node stays off after its fault has ended',
     test: 'unit/fleet/distributed/part-faults',

@@ -7,6 +7,7 @@ import { internalAddressOf } from '../../../schemas/kinds/core/node-address.js';
 import { externalAddressOf } from '../../../schemas/addresses/external-address.js';
 import { announcerOf, otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
+import { reportReservedPorts } from './reserved-port-events.js';
 
 const nodeAddressesView: ViewSpec<readonly string[]> = {
   type: 'nodes',
@@ -26,8 +27,9 @@ export class BalancerReleaseController implements Controller {
   #nodes!: View<readonly string[]>;
   #services!: View<string>;
 
-  /** Watches nothing: every address that is assigned after this start belongs to another controller. */
+  /** Reconciles only once: every address that is assigned after this start belongs to another controller. */
   async start(context: ControllerContext): Promise<void> {
+    await reportReservedPorts(context);
     this.#nodes = await context.views.of(nodeAddressesView);
     this.#services = await context.views.of(serviceUidsView);
     for (const [key] of this.#services.all()) context.enqueue(key);

@@ -25,6 +25,7 @@ import {
 } from '../../../networking/services/balancer-addresses.js';
 import { otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
+import { reportReservedPorts } from './reserved-port-events.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
@@ -66,6 +67,7 @@ export class LoadBalancerController implements Controller {
   #leaveSlices = () => {};
 
   async start(context: ControllerContext): Promise<void> {
+    await reportReservedPorts(context);
     this.#context = context;
     this.#contention = new BalancerContention(context.clock);
     this.#nodes = await context.views.of(nodesView);

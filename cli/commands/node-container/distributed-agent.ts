@@ -8,7 +8,6 @@ import type { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { dialAsStream, streamOfSocket } from '../../../bus/link/socket-stream.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
-import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-labels.js';
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { type NodeOptions, runNode } from '../../../server/cluster/node.js';
 import { defineNode } from '../../../server/flags/process-flags.js';
@@ -29,6 +28,7 @@ import { relayingLogger } from './relaying-logger.js';
 const LOOPBACK = '127.0.0.1';
 /** On a tmpfs. */
 const KEY_FILE = '/run/bus.nkey';
+const CERTIFICATE_FILE = '/run/bus.crt';
 /** The agent has one. Pods on the node's network could open more. */
 const BUS_CONNECTIONS_MAX = 16;
 
@@ -76,13 +76,19 @@ export class DistributedAgent {
     return { pid: process.pid, ports: [...this.#addresses.keys()] };
   }
 
-  async #start({ flags, busKey, clientHost }: DistributedNodeStart): Promise<void> {
+  async #start({ flags, busKey, busCertificate }: DistributedNodeStart): Promise<void> {
     const { link } = this;
     const { dataDirectory, hostNetwork, asRoot, hostRoot } = await this.opening;
     const busPort = await this.#relayBus();
     writeFileAtomicSync(KEY_FILE, busKey, 0o600);
+    writeFileAtomicSync(CERTIFICATE_FILE, busCertificate, 0o600);
     writeFileAtomicSync(path.join(dataDirectory, 'cluster-id'), `${this.clusterId}\n`, 0o644);
-    const own = [`--data=${dataDirectory}`, `--bus=nats://${LOOPBACK}:${busPort}`, `--bus-nkey-file=${KEY_FILE}`];
+    const own = [
+      `--data=${dataDirectory}`,
+      `--bus=tls://${LOOPBACK}:${busPort}`,
+      `--ca-file=${CERTIFICATE_FILE}`,
+      `--bus-nkey-file=${KEY_FILE}`,
+    ];
     const command = defineNode(new Command()).parse([...flags, ...own], { from: 'user' });
     await runNode(command.opts<NodeOptions>(), {
       logger: relayingLogger(link),
@@ -93,7 +99,6 @@ export class DistributedAgent {
         hostRoot,
         logins: (reference) => link.call('logins', reference),
         userLink: { link, streams: this.#streams },
-        annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },
       },
       onRunning: (machine) => this.#offerPortsOf(machine, busPort),
     });

@@ -40,8 +40,6 @@ export interface ProxyNodeContext {
   readonly podsAddress?: string | undefined;
   /** Maps the table's ports to other ones, for running without root. */
   readonly ports?: Readonly<Record<number, number>>;
-  /** A port that is not opened on `podsAddress`. */
-  readonly reservedPort?: number | undefined;
   /** The `address:port` pairs that other processes use. */
   readonly taken?: ReadonlySet<string>;
   /** The fallback certificate and its key, in PEM. */
@@ -70,12 +68,7 @@ const EVERYWHERE = ['0.0.0.0', '::'];
  */
 export function podListenAddressesOf(
   { address, port }: ProxyListener,
-  {
-    addresses,
-    podsAddress,
-    ports,
-    reservedPort,
-  }: Pick<ProxyNodeContext, 'addresses' | 'podsAddress' | 'ports' | 'reservedPort'>,
+  { addresses, podsAddress, ports }: Pick<ProxyNodeContext, 'addresses' | 'podsAddress' | 'ports'>,
 ): string[] {
   if (podsAddress === undefined || address !== undefined) return [];
   const own = ports?.[port] ?? port;
@@ -83,7 +76,7 @@ export function podListenAddressesOf(
     (listenAddress) => listenAddress === podsAddress || EVERYWHERE.includes(listenAddress),
   );
   return [...new Set([own, port])]
-    .filter((listenAddress) => !(isPresent && listenAddress === own) && listenAddress !== reservedPort)
+    .filter((listenAddress) => !(isPresent && listenAddress === own))
     .map((candidate) => socketAddressText(podsAddress, candidate));
 }
 

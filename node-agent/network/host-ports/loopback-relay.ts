@@ -1,6 +1,7 @@
 /** Relays TCP connections from ports on a loopback address that the kernel does not forward, while the agent runs. */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { ReservedPorts } from '../../../networking/services/reserved-ports.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { OpenPorts } from '../../containers/host-ports.js';
 import { hostIpOf } from './port-table.js';
@@ -37,15 +38,20 @@ export class LoopbackRelay {
   constructor(
     readonly address: string,
     private readonly logger: Logger,
+    private readonly reserved: ReservedPorts,
   ) {}
 
   has(hostPort: number): boolean {
     return this.#listeners.has(hostPort);
   }
 
-  /** Calls must not overlap. A port that cannot be opened is tried again by the next one. The last entry wins. */
+  /**
+   * Calls must not overlap. A port that cannot be opened is tried again by the next one, and a reserved one is left out.
+   * The last entry wins.
+   */
   async update(ports: readonly RelayedPort[]): Promise<void> {
-    const wanted = new Map(ports.map((one) => [one.hostPort, one]));
+    const allowed = ports.filter(({ hostPort }) => this.reserved.ownerOnLocalhost(hostPort) === undefined);
+    const wanted = new Map(allowed.map((one) => [one.hostPort, one]));
     for (const [hostPort, { server, host, clients }] of this.#listeners) {
       if (wanted.get(hostPort)?.host === host) continue;
       this.#listeners.delete(hostPort);

@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import type { LostAddresses } from '../../../networking/services/node-network-condition.js';
+import type { ReservedPorts } from '../../../networking/services/reserved-ports.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
@@ -42,6 +43,7 @@ export class NftHostPorts implements HostPorts {
     private readonly table: string,
     private readonly clock: Clock,
     private readonly logger: Logger,
+    private readonly reserved: ReservedPorts,
     private readonly isAbsent: (address: string) => Promise<boolean> = isAbsentAddress,
   ) {}
 
@@ -69,6 +71,10 @@ export class NftHostPorts implements HostPorts {
       const addresses = addressesOf(port, machineAddresses()).filter((address) => !relayed.includes(address));
       if ((await listeningPorts(addresses)).has(name))
         throw new Error(`hostPort ${name}: address already in use by another process on this node`);
+      // On localhost, a host port gives way only to a running server: a stack may itself be a cluster.
+      const outer = addresses.filter((address) => address !== '::1' && !address.startsWith('127.'));
+      const [owner] = outer.flatMap((address) => this.reserved.at(address).get(name) ?? []);
+      if (owner) throw new Error(`hostPort ${name}: Troupe reserves this port for ${owner}: choose another`);
     }
   }
 
@@ -152,9 +158,12 @@ export class NftHostPorts implements HostPorts {
     const hasRelayedPort = open.some(({ ports }) => ports.some(({ relaysLoopback }) => relaysLoopback));
     if (!this.#relays && !hasRelayedPort && this.#published.length === 0) return;
     const { ipv6LoopbackPortsOf, LoopbackRelay: Relay } = await import('./loopback-relay.js');
-    const [four, six] = (this.#relays ??= [new Relay('127.0.0.1', this.logger), new Relay('::1', this.logger)]);
+    const relayAt = (address: string): LoopbackRelay => new Relay(address, this.logger, this.reserved);
+    const [four, six] = (this.#relays ??= [relayAt('127.0.0.1'), relayAt('::1')]);
     await four.update(this.#published);
-    await six.update([...this.#published, ...ipv6LoopbackPortsOf(open)]);
+    // Clients try ::1 first for localhost, so that port alone would hide a local server that has only 127.0.0.1.
+    const opened = this.#published.filter(({ hostPort }) => four.has(hostPort));
+    await six.update([...opened, ...ipv6LoopbackPortsOf(open)]);
   }
 
   /** Leaves the rules alone, because a starting agent does not know its sandboxes yet. A port in use is tried again. */

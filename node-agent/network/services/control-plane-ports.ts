@@ -3,7 +3,8 @@
  * never learn of the Service's deletion. Each known port is reserved on each known address, and none is forgotten while
  * its server is down.
  */
-import type { Frontend } from '../../../networking/services/frontends.js';
+import { type Frontend, portText } from '../../../networking/services/frontends.js';
+import { ownerOnEveryNode } from '../../../networking/services/reserved-ports.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { ipText, parseIp } from '../../../schemas/go/ip-address.js';
 import type { EndpointSliceItem } from '../../../schemas/messages/service-feeds.js';
@@ -31,7 +32,10 @@ export class ControlPlanePorts {
   }
 
   isCapturedBy({ kind, protocol, address, port }: Frontend): boolean {
-    return kind === 'externalIP' && protocol === 'TCP' && this.#ports.has(port) && this.#addresses.has(address);
+    if (kind !== 'externalIP') return false;
+    // The address may be another node's, whose tunnel or kubelet port this node uses.
+    if (ownerOnEveryNode(portText({ port, protocol }))) return true;
+    return protocol === 'TCP' && this.#ports.has(port) && this.#addresses.has(address);
   }
 
   /** Adds the endpoints of the `kubernetes` Service, and resolves names. Returns whether more is reserved now. */

@@ -35,7 +35,7 @@ export function followServices(deps: Dependencies): ServiceFollower {
       get addresses() {
         return location.addresses;
       },
-      controlPlane,
+      reserved: location.reserved,
       listening: () => listeningPorts(location.addresses),
       onConflictsChanged,
     }),

@@ -3,15 +3,16 @@
  * Service on port 22 must not lock out the administrator.
  */
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
-import { type NodeNetworkContext, portText } from '../../../networking/services/frontends.js';
+import { portText } from '../../../networking/services/frontends.js';
+import type { ReservedPorts } from '../../../networking/services/reserved-ports.js';
 
 export interface MachinePortsDependencies {
   readonly addresses: readonly string[];
   /**
-   * The control plane's servers. Those on this machine count as listening at all times: a server may be restarting or
-   * not needed yet, and the store's leased port has no socket.
+   * These count as listening at all times: a server may be restarting or not needed yet, and the store's leased port has
+   * no socket.
    */
-  readonly controlPlane?: NodeNetworkContext['controlPlane'];
+  readonly reserved?: ReservedPorts | undefined;
   /** Returns the ports on which local processes listen, such as `80/TCP`. */
   listening(): Promise<ReadonlySet<string>>;
   /** Called whenever the list of conflicting ports changes. */
@@ -39,10 +40,7 @@ export class MachinePorts {
   async refresh(): Promise<readonly string[]> {
     if (this.#conflictsByService.size === 0) return [];
     const before = this.#listening;
-    const { addresses, controlPlane = [] } = this.deps;
-    const reserved = controlPlane.flatMap(({ host, port }) =>
-      addresses.includes(host) ? portText({ port, protocol: 'TCP' }) : [],
-    );
+    const reserved = this.deps.addresses.flatMap((address) => [...(this.deps.reserved?.at(address).keys() ?? [])]);
     this.#listening = new Set([...(await this.deps.listening()), ...reserved]);
     const isSame = before.size === this.#listening.size && [...before].every((port) => this.#listening.has(port));
     return isSame ? [] : [...this.#conflictsByService.keys()];

@@ -26,6 +26,7 @@ import { SlicesByService } from '../../../networking/services/slices-by-service.
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { ExposedFrontend } from '../firewall/node-rules.js';
+import { withoutReservedPorts } from '../../../networking/services/reserved-service-ports.js';
 import { findSizeProblem } from '../../../networking/services/service-size.js';
 import { skipItem, tryItem } from '../../../runtime/process/skipped-items.js';
 import type { ControlPlanePorts } from './control-plane-ports.js';
@@ -76,6 +77,8 @@ export class ServiceFollower {
   readonly #exposed = new Map<string, ExposedFrontend>();
   /** The Services with external IPs, each with its frontends that would capture the control plane's traffic. */
   readonly #refused = new Map<string, readonly string[]>();
+  /** The Services that want reserved ports, each with those ports. */
+  readonly #withheld = new Map<string, readonly string[]>();
   readonly #changed = new Set<string>();
   /** Pending updates of the addresses of other nodes, and of pods outside this machine's pod range. */
   readonly #others = new Map<'setBridged' | 'setRemotePodRanges' | 'setMachines', ReadonlySet<string>>();
@@ -167,7 +170,7 @@ export class ServiceFollower {
       this.#isCheckDue = false;
       if (this.#isLoaded && isCheckDue) await rules.check();
       await (this.#isLoaded ? this.#change() : this.#load());
-      this.deps.ports.report([...this.#refused.values()].flat());
+      this.deps.ports.report([...this.#refused.values(), ...this.#withheld.values()].flat());
       const others = [...this.#others];
       this.#others.clear();
       for (const [set, addresses] of others) await rules[set](addresses);
@@ -200,6 +203,7 @@ export class ServiceFollower {
   async #load(): Promise<void> {
     this.#changed.clear();
     this.#refused.clear();
+    this.#withheld.clear();
     this.#claims = new FrontendClaims();
     await this.#claimAll([...this.#services.items.keys()]);
     const changes = this.#claims.changes();
@@ -254,8 +258,10 @@ export class ServiceFollower {
     const slices = this.#slicesOf.of(key);
     const problem = item && findSizeProblem(item, slices);
     if (problem) skipItem('service-rules', `services/${key}`, problem);
-    const service = problem ? undefined : item;
     const { ports, checks, context, controlPlane } = this.deps;
+    const { service, withheld = [] } = item && !problem ? withoutReservedPorts(item, context) : {};
+    if (withheld.length > 0) this.#withheld.set(key, withheld);
+    else this.#withheld.delete(key);
     ports.record(key, service, slices);
     checks.record(key, service, slices);
     const all = service

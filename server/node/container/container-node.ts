@@ -20,6 +20,7 @@ import type { StallLimitFlag } from '../../flags/containment-flags.js';
 import { TEST_SIGNAL, writeDataPathState } from '../data-path-file.js';
 import { openMachineLogins } from '../machine-logins.js';
 import type { Machine, MachineDependencies } from '../machine.js';
+import { reservedPortsOf } from '../reserved-machine-ports.js';
 import type { MachineChoice } from '../resolve-machine-options.js';
 import { readContainerRecord, removeContainerRecord, writeContainerRecord } from './container-record.js';
 import { type LogCursors, readLogPieces } from './log-mirror.js';
@@ -86,6 +87,7 @@ class ContainerNode {
     this.#ports = new LoopbackPorts(
       (port, socket) => this.#session?.streams.connect(streamOfSocket(socket), 'port', port),
       (line) => this.#report(line),
+      reservedPortsOf(deps),
     );
   }
 
@@ -147,10 +149,19 @@ class ContainerNode {
   }
 
   #startMessage(): NodeStart {
-    const { clusterId, serviceRange, services6, network, policies, ingressProxy, openPodsApi } = this.deps;
+    const { clusterId, serviceRange, services6, network, policies, controlPlaneEndpoints } = this.deps;
+    const { ingressProxy, openPodsApi } = this.deps;
     return {
       choice: this.options.choice,
-      context: { name: this.options.name, clusterId, serviceRange, services6, network, policies },
+      context: {
+        name: this.options.name,
+        clusterId,
+        serviceRange,
+        services6,
+        network,
+        policies,
+        controlPlaneEndpoints,
+      },
       clientHost: hostname().toLowerCase(),
       isIngressProxyOff: ingressProxy?.isOff === true,
       hasPodsApi: openPodsApi !== undefined,

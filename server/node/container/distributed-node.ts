@@ -3,7 +3,6 @@
  * NATS with its own key. A `docker exec` connection carries that connection and the forwarded ports.
  */
 import type { Socket } from 'node:net';
-import { hostname } from 'node:os';
 import { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { dialAsStream, streamOfSocket } from '../../../bus/link/socket-stream.js';
@@ -27,8 +26,6 @@ export interface DistributedNodeDependencies extends Pick<ProcessPorts, 'clock' 
   /** The files, relative to the data directory, that this node's log archive takes. */
   readonly archivedLogs: () => readonly string[];
 }
-
-type AgentStart = Omit<DistributedNodeStart, 'clientHost'>;
 
 interface Session {
   readonly link: Link;
@@ -55,7 +52,7 @@ export class DistributedNode {
   }
 
   /** Starts the node's containers if they do not run, and then its agent. */
-  startAgent(start: AgentStart, events: PartEvents): EnginePart {
+  startAgent(start: DistributedNodeStart, events: PartEvents): EnginePart {
     const stopping = new AbortController();
     return {
       exited: this.#run(start, events, stopping.signal).catch((error: Error) => error.message),
@@ -91,7 +88,7 @@ export class DistributedNode {
   }
 
   /** Resolves with the cause when the agent has exited. */
-  async #run(start: AgentStart, events: PartEvents, signal: AbortSignal): Promise<string> {
+  async #run(start: DistributedNodeStart, events: PartEvents, signal: AbortSignal): Promise<string> {
     const { containers } = this;
     const progress = { print: events.onLine };
     if (!(await containers.findAddress())) await containers.discard();
@@ -109,13 +106,12 @@ export class DistributedNode {
   }
 
   /** Rejects if the agent fails to start, or stops answering as one that has. */
-  async #serve(link: Link, start: AgentStart, events: PartEvents, signal: AbortSignal): Promise<undefined> {
+  async #serve(link: Link, start: DistributedNodeStart, events: PartEvents, signal: AbortSignal): Promise<undefined> {
     const streams = this.#handleCalls(link);
     const { pid } = await this.#poll(link);
     if (signal.aborted) return;
     this.#session = { link, streams, pid };
-    const message: DistributedNodeStart = { ...start, clientHost: hostname().toLowerCase() };
-    await Promise.all([link.call('start', message).then(events.onReady), this.#pollUntilClosed(link, events)]);
+    await Promise.all([link.call('start', start).then(events.onReady), this.#pollUntilClosed(link, events)]);
   }
 
   #handleCalls(link: Link): LinkStreams {

@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
+import type { ReservedPorts } from '../../../networking/services/reserved-ports.js';
 
 const LOOPBACK = '127.0.0.1';
 /** Each port and each connection takes a file descriptor. */
@@ -19,11 +20,12 @@ export class LoopbackPorts {
   constructor(
     private readonly forward: (port: number, socket: Socket) => void,
     private readonly report: (line: string) => void,
+    private readonly reserved: ReservedPorts,
   ) {}
 
-  /** The ports that the last `set` could not open. */
+  /** The ports that the last `set` could not open. A reserved port is no fault of the machine, and is left out. */
   get unavailable(): readonly number[] {
-    return [...this.#reported];
+    return [...this.#reported].filter((port) => this.reserved.ownerOnLocalhost(port) === undefined);
   }
 
   /** Listens on exactly these ports. One that is unavailable is reported once, and tried again at each call. */
@@ -49,6 +51,8 @@ export class LoopbackPorts {
   }
 
   async #open(port: number): Promise<void> {
+    const owner = this.reserved.ownerOnLocalhost(port);
+    if (owner) throw new Error(`Troupe reserves it for ${owner}`);
     if (this.#servers.size >= PORTS_MAX) throw new Error(`at most ${PORTS_MAX} ports are forwarded`);
     const server = await this.#listen(port, LOOPBACK).catch((error: NodeJS.ErrnoException) => {
       // macOS lets every user bind a port below 1024, but only on all addresses.

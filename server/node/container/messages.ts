@@ -14,7 +14,10 @@ export const INSTALLATION = '/opt/troupe';
 /** The argument of the call `start`, which returns once the node is registered. */
 export interface NodeStart {
   readonly choice: MachineChoice & StallLimitFlag;
-  readonly context: Pick<MachineDependencies, 'clusterId' | 'serviceRange' | 'services6' | 'network' | 'policies'> & {
+  readonly context: Pick<
+    MachineDependencies,
+    'clusterId' | 'serviceRange' | 'services6' | 'network' | 'policies' | 'controlPlaneEndpoints'
+  > & {
     readonly name: string;
   };
   readonly clientHost: string;
@@ -52,7 +55,7 @@ export interface DistributedNodeStart {
   /** The flags of `troupe node-agent`, except for the data directory and those for NATS. */
   readonly flags: readonly string[];
   readonly busKey: string;
-  readonly clientHost: string;
+  readonly busCertificate: string;
 }
 
 /** The reply to `poll` in a distributed cluster, whose argument is the node's Isolation. */

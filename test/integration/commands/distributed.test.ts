@@ -1,11 +1,12 @@
 /** `troupe up --hosts` with simulated nodes. The check `distributed` uses real ones. */
 import { once } from 'node:events';
-import { cpSync, existsSync, lstatSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
 import { readStatus } from '../../../fleet/distributed/status-file.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { distributedPath } from '../../../server/distributed/layout.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { TestClusterRun } from '../../harness/cluster/test-cluster-run.js';
 import { newDataDirectory, runTroupe, startTroupe, troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
@@ -13,6 +14,8 @@ import { eventually, until } from '../../harness/deadlines.js';
 import { findServer } from '../../harness/programs/debian-binary.js';
 import { skipIf } from '../../harness/skip-if.js';
 
+/** The first byte of a TLS connection. */
+const TLS_HANDSHAKE = 0x16;
 const servers = [findServer('nats-server'), findServer('redis-server')];
 const withServers = skipIf(servers.find((server) => server.binary === undefined)?.why, test.serial);
 const env = { PATH: [...servers.map(({ binary = '' }) => path.dirname(binary)), process.env['PATH']].join(':') };
@@ -93,6 +96,49 @@ withServers(
     t.deepEqual([existsSync(data), processesIn(data)], [false, []]);
   },
 );
+
+withServers('a listener on the port of NATS or Redis gets no credentials while that server is down', async (t) => {
+  const cluster = await startTroupe(t, { nodes: 1, flags: ['--hosts', '1'], as: { env } });
+  const targets = [
+    { name: 'redis', port: /^tls-port (\d+)$/m, greeting: '' },
+    {
+      name: 'nats',
+      port: /^listen: ".*:(\d+)"$/m,
+      greeting: 'INFO {"auth_required":true,"nonce":"abc","proto":1,"headers":true}\r\n',
+    },
+  ];
+  for (const { name, port, greeting } of targets) {
+    const config = readFileSync(distributedPath(cluster.dataDirectory, name, `${name}.conf`), 'utf8');
+    const received: Buffer[] = [];
+    let closed = 0;
+    const impostor = createServer((socket) => {
+      socket.on('error', () => {}).once('close', () => closed++);
+      socket.once('data', (data: Buffer) => void (received.push(data) && socket.destroy()));
+      socket.write(greeting);
+    });
+    t.teardown(() => void impostor.close());
+    // A frozen supervisor cannot restart the server before the impostor has its port.
+    const { pid } = readStatus(cluster.dataDirectory)!;
+    process.kill(pid, 'SIGSTOP');
+    try {
+      for (const server of processesIn(distributedPath(cluster.dataDirectory, name)))
+        process.kill(Number(server), 'SIGKILL');
+      await eventually(() => once(impostor.listen(Number(port.exec(config)![1]), '127.0.0.1'), 'listening'));
+      await until(
+        async () => closed,
+        (count) => count >= 2,
+      );
+    } finally {
+      impostor.close();
+      process.kill(pid, 'SIGCONT');
+    }
+    t.deepEqual(received.filter(([type]) => type !== TLS_HANDSHAKE).map(String), []);
+  }
+  const api = rawApi(cluster.kubeconfig);
+  const create = () =>
+    api('POST', '/api/v1/namespaces/default/configmaps', JSON.stringify({ metadata: { generateName: 'a' } }));
+  await until(create, ({ status }) => status === 201);
+});
 
 withServers('a start that cannot work gets one line, and leaves nothing', async (t) => {
   const parent = newDataDirectory();

@@ -6,7 +6,7 @@ import { eventually, until } from '../../../harness/deadlines.js';
 import { tracesOn } from '../../../harness/platforms/engine-traces.js';
 import type { Platform } from '../../../harness/platforms/platform.js';
 import { startUserMachine, type User, type UserMachine } from '../../../harness/platforms/user-machine.js';
-import { offerUsedPort, purgeCopy } from './surroundings.js';
+import { checkEngineClient, offerReservedPorts, offerUsedPort, purgeCopy } from './surroundings.js';
 import { apply, listProcesses, readItems, runShell, WEB_URL, webApplication } from './user-steps.js';
 
 const WAIT_MS = 120_000;
@@ -30,11 +30,13 @@ export const platform: Platform = {
       assert.match(await user.troupe('up', '--hosts', '2', '--nodes', '3', '--detach'), /image troupe\/servers/);
       await apply(user, webApplication(3));
       await untilAllAnswer(user, 3);
+      await checkEngineClient(user);
     });
     await progress.step("A pod reaches the endpoint of the API's Service", () => dialApiEndpoint(user));
     await progress.step('A node port that another program uses', () => offerUsedPort(user));
     await progress.step('Purging a copy of the data directory', () => purgeCopy(machine));
     await progress.step('Killing each kind of process', () => killProcesses(user));
+    await progress.step("A Service that wants the gateway's ports", () => offerReservedPorts(user));
     await progress.step("Searching the hosts' logs and Events", async () => {
       await until(
         () => user.troupe('logs', '--system', '--grep', 'starting host'),

@@ -159,9 +159,8 @@ test('a client certificate for backends is included in the check even if it is a
   t.true(trialTexts(textsOf(files), files, files).has(`${certificate}.pem`));
 });
 
-test("the port of the machine's public endpoint is not opened for pods", (t) => {
+test("pods reach the proxy at its mapped port and at the table's", (t) => {
   const node = { addresses: ['10.0.0.1'], podsAddress: '10.244.0.1', ports: { 443: 8443 } };
   const listener = { port: 443 } as RoutingTable['listeners'][number];
   t.deepEqual(podListenAddressesOf(listener, node), ['10.244.0.1:8443', '10.244.0.1:443']);
-  t.deepEqual(podListenAddressesOf(listener, { ...node, reservedPort: 443 }), ['10.244.0.1:8443']);
 });

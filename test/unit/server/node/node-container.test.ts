@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, renameSync, statSync, rmSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,6 +9,7 @@ import test, { type ExecutionContext } from 'ava';
 import { Link } from '../../../../bus/link/link.js';
 import { LinkStreams } from '../../../../bus/link/link-streams.js';
 import { LogMirror, readLogPieces } from '../../../../server/node/container/log-mirror.js';
+import { ReservedPorts } from '../../../../networking/services/reserved-ports.js';
 import { LoopbackPorts } from '../../../../server/node/container/loopback-ports.js';
 import { BASE_IMAGE } from '../../../../server/node/container/base-image.js';
 import { dialAsStream, streamOfSocket } from '../../../../bus/link/socket-stream.js';
@@ -68,6 +69,7 @@ test('a port that another process uses is reported once, with the fix', async (t
   const ports = new LoopbackPorts(
     () => {},
     (line) => lines.push(line),
+    new ReservedPorts(),
   );
   for (let round = 0; round < 3; round++) await ports.set([port]);
   t.deepEqual(ports.unavailable, [port]);
@@ -91,6 +93,7 @@ test('the mirrored log has every line once, across a rotation and a restart of t
   appendFileSync(file, 'three\n');
   for (let round = 0; round < 3; round++) poll();
   t.is(readFileSync(path.join(container, 'troupe.log'), 'utf8'), 'one\ntwo\nthree\n');
+  t.is(statSync(path.join(container, 'troupe.log')).mode & 0o777, 0o600);
 });
 
 test("the node's image has the version of Node.js that Linux checkouts and packages have", (t) => {

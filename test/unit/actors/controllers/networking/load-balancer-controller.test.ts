@@ -159,3 +159,18 @@ test('a load balancer that is switched off removes its own addresses, keeps othe
     pool: released,
   });
 });
+
+test('a Service gets an event for a port that Troupe reserves, whether it or the report comes first', async (t) => {
+  const { stage, put } = await start();
+  const warnings = () => stage.messages.filter((message) => message.includes('reserves'));
+  await put('services', balanced('api', { clusterIPs: ['10.96.0.7'], ports: [{ port: 6_443, protocol: 'TCP' }] }));
+  await put('nodes', aNode('a', '192.0.2.1', ['10250/TCP', '30443/TCP as a node port', '6443/TCP on localhost']));
+  const ports = [{ port: 80, protocol: 'TCP', nodePort: 30_443 }];
+  await put('services', aService('outer', { type: 'NodePort', clusterIPs: ['10.96.0.8'], ports }));
+  await put('services', balanced('kubelet', { ports: [{ port: 10_250, protocol: 'TCP' }] }));
+  t.deepEqual(warnings(), [
+    'PortReserved: The Service does not get 6443/TCP on localhost, because Troupe reserves that port: choose another',
+    'PortReserved: The Service does not get 30443/TCP as a node port, because Troupe reserves that port: choose another',
+    'SyncLoadBalancerFailed: Error syncing load balancer: Troupe reserves port 10250/TCP of the nodes for the kubelet API',
+  ]);
+});

@@ -1,11 +1,12 @@
 import test from 'ava';
 import { isAbsentAddress } from '../../../../../node-agent/network/host-ports/absent-address.js';
+import { ReservedPorts } from '../../../../../networking/services/reserved-ports.js';
 import { NftHostPorts } from '../../../../../node-agent/network/host-ports/nft-host-ports.js';
 import type { Clock } from '../../../../../runtime/process/clock.js';
 import type { Logger } from '../../../../../runtime/process/logger.js';
 
 test("a stack's port on an address that the node lacks is refused, and other ports are not", async (t) => {
-  const ports = new NftHostPorts('test', {} as Clock, {} as Logger, async () => true);
+  const ports = new NftHostPorts('test', {} as Clock, {} as Logger, new ReservedPorts(), async () => true);
   // No process listens on port 0.
   const check = (hostIP: string, more: object = { relaysLoopback: true }): Promise<void> =>
     ports.assertFree([{ hostIP, hostPort: 0, containerPort: 80, protocol: 'TCP', ...more }]);

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { SubscribedFeed } from '../../../../../node-agent/feeds/subscribed-feed.js';
 import { HealthChecks } from '../../../../../node-agent/network/services/health-checks.js';
+import { ReservedPorts } from '../../../../../networking/services/reserved-ports.js';
 import { MachinePorts } from '../../../../../node-agent/network/services/machine-ports.js';
 import { ServiceFollower } from '../../../../../node-agent/network/services/service-follower.js';
 import type { ServiceRules } from '../../../../../node-agent/network/services/service-rules.js';
@@ -88,15 +89,18 @@ function startFollower() {
   const place = {
     node: 'a',
     addresses: ['192.0.2.1'],
+    reserved: new ReservedPorts([
+      { host: '192.0.2.1', port: 7_443 },
+      { host: '192.0.2.1', port: 30_443 },
+      { host: '192.0.2.9', port: 80 },
+    ]),
+    isOnLocalhost: ({ isPublished }: ServiceItem) => isPublished === true,
     onAddressChange: (listener: () => void) => void onMove.push(listener),
   };
   const machine = { listening: new Set<string>(), taken: [] as readonly string[] };
   const ports = new MachinePorts({
     addresses: place.addresses,
-    controlPlane: [
-      { host: '192.0.2.1', port: 7_443 },
-      { host: '192.0.2.9', port: 80 },
-    ],
+    reserved: place.reserved,
     listening: async () => new Set(machine.listening),
     onConflictsChanged: (taken) => void (machine.taken = taken),
   });
@@ -341,6 +345,39 @@ test("external IPs never capture the control plane's ports, and work everywhere 
   );
   await settled();
   t.deepEqual([served(), machine.taken], [['a/192.0.2.9-80'], ['14222/TCP at 192.0.2.11']]);
+});
+
+test('no kind of Service gets a reserved port while its server is down, and the node reports each', async (t) => {
+  const { services, ends, snapshot, change, follower, machine } = startFollower();
+  const aService = (port: Partial<ServiceItem['ports'][number]>, more: Partial<ServiceItem>): ServiceItem => ({
+    ...web,
+    clusterIPs: [],
+    ports: [{ name: '', protocol: 'TCP', port: 81, ...port }],
+    ...more,
+  });
+  const balancer = { type: 'LoadBalancer', nodeIPs: ['192.0.2.1'] } as const;
+  const all: [string, ServiceItem][] = [
+    ['a/kubelet', aService({ port: 10_250 }, balancer)],
+    ['a/tunnel', aService({ port: 4_789, protocol: 'UDP' }, { externalIPs: ['192.0.2.2'] })],
+    ['a/api', aService({ nodePort: 30_443 }, { type: 'NodePort' })],
+    ['a/stack', aService({ port: 6_480 }, { ...balancer, isPublished: true })],
+  ];
+  snapshot(services, all);
+  snapshot(ends, []);
+  await settled();
+  t.deepEqual(
+    Array.from(follower.applied.claims.all(), ({ service }) => service),
+    ['a/stack'],
+  );
+  t.deepEqual(machine.taken, [
+    '10250/TCP',
+    '30443/TCP as a node port',
+    '4789/UDP at 192.0.2.2',
+    '6480/TCP on localhost',
+  ]);
+  change(services, [], ['a/kubelet', 'a/tunnel', 'a/api', 'a/stack']);
+  await settled();
+  t.deepEqual(machine.taken, []);
 });
 
 test('node ports move to the new address of the machine', async (t) => {
