@@ -68,6 +68,7 @@ export function buildProcessSpecs(
   const { nonVoting, apiAddress, ports } = fleet;
   // Also before failover is on, because a change would restart the gateway.
   const virtualIp = !nonVoting && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
+  const dashboard = servesApi(fleet) ? reserveDashboard(fleet, settings) : [];
   // Hosts that stop together do not hand their shards over to each other.
   const hostSpec = (name: string): ProcessSpec => ({
     ...troupeSpec(directory, fleet, 'host', years, settings, name),
@@ -80,10 +81,7 @@ export function buildProcessSpecs(
     })),
     ...hostProcesses(fleet).map(hostSpec),
     ...(servesApi(fleet) ? [{ ...troupe('gateway', [...api, ...years]), virtualIp }] : []),
-    withPublicPort(
-      troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`, ...reserveDashboard(fleet, settings)]),
-      fleet,
-    ),
+    withPublicPort(troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`, ...dashboard]), fleet),
   ];
 }
 
