@@ -24,7 +24,7 @@ import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
-import { busAddresses, storeAddresses } from './process-addresses.js';
+import { busAddresses, reserveDashboard, storeAddresses } from './process-addresses.js';
 import { natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { ProcessSpec } from './supervisor.js';
 
@@ -68,6 +68,7 @@ export function buildProcessSpecs(
   const { nonVoting, apiAddress, ports } = fleet;
   // Also before failover is on, because a change would restart the gateway.
   const virtualIp = !nonVoting && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
+  const dashboard = servesApi(fleet) ? reserveDashboard(fleet, settings) : [];
   // Hosts that stop together do not hand their shards over to each other.
   const hostSpec = (name: string): ProcessSpec => ({
     ...troupeSpec(directory, fleet, 'host', years, settings, name),
@@ -80,7 +81,7 @@ export function buildProcessSpecs(
     })),
     ...hostProcesses(fleet).map(hostSpec),
     ...(servesApi(fleet) ? [{ ...troupe('gateway', [...api, ...years]), virtualIp }] : []),
-    withPublicPort(troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]), fleet),
+    withPublicPort(troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`, ...dashboard]), fleet),
   ];
 }
 

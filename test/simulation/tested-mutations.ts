@@ -15,6 +15,7 @@ import { testedNeighborMutations } from './neighbors/neighbor-mutations.js';
 import { testedReplacementMutations } from './replacement/replacement-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
+import { nodeGuardMutations } from './node-guard-mutations.js';
 import { nodeJobMutations } from './node-job-mutations.js';
 import { testedBackupMutations } from './backups/backup-mutations.js';
 
@@ -37,6 +38,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...stackServiceMutations,
   ...testedHealingMutations,
   ...testedNeighborMutations,
+  ...nodeGuardMutations,
   {
     name: 'distributed: a node stays off after its fault has ended',
     test: 'unit/fleet/distributed/part-faults',
