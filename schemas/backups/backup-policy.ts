@@ -57,7 +57,7 @@ export interface SnapshotTag {
   readonly tag: string;
 }
 
-/** Orders what is written to a target, whatever the clocks say. Each takeover starts a term, and each run has a sequence number. */
+/** Orders what is written to a target, whatever the clocks say. Each takeover starts a term, in which the sequence counts up. */
 export interface Position {
   readonly term: number;
   readonly sequence: number;
@@ -90,9 +90,9 @@ export interface ObjectsSnapshot extends Snapshot {
 /** What this cluster knows of its place in a target's order. */
 export interface TargetHead {
   readonly targetId: string;
-  /** That of the last run, which may have written nothing. */
+  /** The last one that a run took. It may have written nothing. */
   readonly position: Position;
-  /** The target's newest entry when that run began. A later one must have one of `tags`. */
+  /** The target's newest entry at that time. A later one must have one of `tags`. */
   readonly follows: Position;
   /** One for each of the last few runs, the oldest first. */
   readonly tags: readonly string[];
@@ -117,6 +117,8 @@ export interface BackupPolicyStatus extends Catalog<ObjectsSnapshot> {
   /** Set when another copy of this cluster has written to the target. `time` is when this one noticed. */
   readonly takenOver?: { readonly time: string; readonly message: string } | undefined;
   readonly retention?: HeldRetention;
+  /** Some of the nodes whose restic was too old for restores in the last Backup. */
+  readonly outdatedResticNodes?: readonly string[] | undefined;
   readonly lastScheduleTime?: string;
   /** When the last complete Backup started. */
   readonly lastSuccessTime?: string;

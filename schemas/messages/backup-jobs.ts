@@ -44,6 +44,8 @@ export interface SnapshotResult {
   readonly id: string;
   readonly bytes: number;
   readonly pauseMs?: number | undefined;
+  /** The node's restic is too old for restores. Agents before release 0.4.0 omit it. */
+  readonly hasOutdatedRestic?: boolean;
 }
 
 /** A volume in a VolumeTransfer, which `transfer` names by its UID. The claim's details are for the trash. */
@@ -102,8 +104,15 @@ export interface SaveClusterRequest {
  * which a worker lacks. All but `identify` fail unless this is the policy's installation.
  */
 export interface ClusterJobs {
-  /** An agent of release 0.2.0 omits `readsOrder`, and supports neither positions nor `inspectTarget`. */
-  identify(request: object): { readonly installation: string; readonly readsOrder?: boolean };
+  /**
+   * `proof` answers the challenge, and shows that the node can read the Secret. Agents before release 0.4.0 omit it. An
+   * agent of release 0.2.0 also omits `readsOrder`, and supports neither positions nor `inspectTarget`.
+   */
+  identify(request: { readonly challenge?: string | undefined }): {
+    readonly installation: string;
+    readonly readsOrder?: boolean;
+    readonly proof?: string;
+  };
   /** Writes nothing. */
   inspectTarget(request: object): TargetState;
   /** Opens the cluster's repository and compares its ID. Removes stale locks from it, and from these if they exist. */

@@ -54,6 +54,7 @@ export const problemReasons = {
   BackupFailing: ['BackupFailing', 'warning'],
   BackupOverdue: ['BackupOverdue', 'critical'],
   BackupTargetTakenOver: ['BackupTargetTakenOver', 'critical'],
+  ResticOutdated: ['ResticOutdated', 'warning'],
   AutoscalerFailing: ['KubeHpaScalingInactive', 'warning'],
   AutoscalerAtMaximum: ['KubeHpaMaxedOut', 'warning'],
   LoadBalancerPending: ['KubeLoadBalancerPending', 'warning'],

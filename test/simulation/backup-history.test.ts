@@ -62,6 +62,16 @@ story('a run that is replaced halfway removes nothing', async (t, rig) => {
   t.true(areStored(rig, before));
 });
 
+story('a run that is replaced while it saves the cluster removes nothing', async (t, rig) => {
+  await backUp(rig);
+  const before = [...rig.nodes.bucket.keys()];
+  const run = await rig.request('BackupRun', { allNamespaces: true }, 'kube-system');
+  await rig.until('it saves', () => run.read()?.['status']?.message?.startsWith("Backing up the cluster's"));
+  rig.takeOver();
+  t.regex((await run.ended()).message, /a second copy/);
+  t.true(areStored(rig, before));
+});
+
 story('a cluster whose disk was reverted does not make its stale data the newest backup', async (t, rig) => {
   const { head } = statusOf(rig);
   await backUp(rig);

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { findExecutable } from '../../runtime/programs/find-executable.js';
-import { findRestic } from '../../features/backups/restic/find-restic.js';
 import { machineSuite, unpackPackage } from '../debian-package.js';
 import { unpackServer } from './test-servers.js';
 import { Progress } from '../../server/process/progress.js';
@@ -19,10 +18,8 @@ export function fromCondaForge(program: string, release: string): string {
 
 /** Each returns the executable. */
 export const BACKUP_PROGRAMS = {
-  async restic(): Promise<string> {
-    const found = await findRestic();
-    return 'path' in found ? found.path : fromCondaForge('restic', 'restic=0.18.1');
-  },
+  /** The one that release 0.3.0 pinned, which Troupe no longer restores with. */
+  'old-restic': (): string => fromCondaForge('restic', 'restic=0.18.1'),
   weed: (): string => findExecutable('weed') ?? fromCondaForge('weed', 'seaweedfs=4.18'),
   async etcd(): Promise<string> {
     const found = await unpackServer('etcd', path.join(build, 'etcd'), new Progress(), 'etcd-server');

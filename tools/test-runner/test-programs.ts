@@ -36,7 +36,7 @@ export async function providePrograms(names: readonly Program[], progress: Progr
 }
 
 async function provide(name: Program, progress: Progress): Promise<TestServer> {
-  if (name === 'restic' || name === 'weed' || name === 'sshd' || name === 'etcd')
+  if (name === 'old-restic' || name === 'weed' || name === 'sshd' || name === 'etcd')
     return { kind: 'found', binary: await BACKUP_PROGRAMS[name]() };
   const directory = path.resolve(import.meta.dirname, '..', '..', name === 'faketime' ? 'libfaketime' : name);
   if (name === 'kubectl') return ensureKubectl(directory, progress);

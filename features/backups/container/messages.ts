@@ -20,8 +20,13 @@ export function addressOf({ target, repository, credentials }: RepositoryAccess)
   return { target, repository, credentials };
 }
 
+export interface ResticRequest {
+  /** The container has a restic already that is too old for restores. */
+  readonly mustRestore: boolean;
+}
+
 export interface ResticSource {
-  /** The user's own restic. Absent if it cannot run on Linux. */
+  /** The user's own restic. Absent if it cannot run on Linux, or does not meet the request. */
   readonly executable?: Uint8Array | undefined;
   /** The user's TROUPE_RESTIC_MIRROR. */
   readonly mirror?: string | undefined;

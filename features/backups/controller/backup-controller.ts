@@ -20,8 +20,8 @@ const TYPES = backupDefinitions.map(({ metadata }) => metadata.name);
 export class BackupController implements Controller {
   readonly name = 'backup-controller';
   readonly home = podsHome;
-  /** More than the transfers that copy at once, so that schedules and cancellations never wait for them. */
-  readonly concurrency = 64;
+  /** Far more than the runs and transfers that may be under way, so that schedules and cancellations never wait. */
+  readonly concurrency = 1_000;
   #stopping = new AbortController();
   #context!: ControllerContext;
   #reconcile: Controller['reconcile'] | undefined;

@@ -1,104 +1,80 @@
-/** Creates the scheduled BackupRuns, runs all of them one at a time, and deletes old ones. */
-import { isDeepStrictEqual } from 'node:util';
+/** Starts BackupRuns, and deletes old ones. Each namespace has a queue of its own, and so has the whole cluster. */
 import { unlessGone } from '../../../actors/controllers/write-errors.js';
 import { again, done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import {
-  BACKUP_API_VERSION,
-  BACKUP_NAMESPACE,
-  type BackupPolicy,
-  POLICY_NAME,
-} from '../../../schemas/backups/backup-policy.js';
-import {
-  BACKUP_TYPE,
-  type Backup,
-  type BackupSpec,
-  type BackupStatus,
-  hasEnded,
-} from '../../../schemas/backups/backup.js';
-import { holdRetention } from '../../../schemas/backups/held-retention.js';
-import { parseSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
+import { BACKUP_TYPE, type Backup, type BackupStatus, hasEnded } from '../../../schemas/backups/backup.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
-import { BackupRunner } from './backup-runner.js';
-import { type BackupViews, type BackupWork, itemsOf } from './backup-views.js';
-import { updatePolicy } from './catalogs.js';
+import { type BackupViews, type BackupWork, CLUSTER_QUEUE } from './backup-views.js';
 
-/** For each namespace. The first keeps one user from occupying the queue. */
+/** For each queue. */
 const WAITING_MAX = 3;
 const ENDED_KEPT = 10;
-const RETRY_MS = 3_600_000;
-/** Notices jumps of the clock. */
-const RECHECK_MS = 60_000;
+/** Each takes one of the controller's workers, which must remain free for the cluster's runs. */
+const NAMESPACE_RUNS_MAX = 500;
+/** How long a run of the whole cluster waits for an earlier one. */
+const PATIENCE_MS = 60_000;
+/** The same if several are running, in which case the newest of them has to give way. */
+const LONG_PATIENCE_MS = 300_000;
+export const QUEUE_RECHECK_MS = 10_000;
 
-const oldestFirst = ({ runs }: BackupViews): Backup[] =>
-  itemsOf(runs).sort((a, b) => parseTime(a.metadata.creationTimestamp) - parseTime(b.metadata.creationTimestamp));
+/** The oldest first. */
+export const runsIn = ({ runs }: BackupViews, queue: string): Backup[] =>
+  [...runs.by('queue', queue)].sort(
+    (a, b) => parseTime(a.metadata.creationTimestamp) - parseTime(b.metadata.creationTimestamp),
+  );
 
-export async function reconcileRuns(work: BackupWork): Promise<Outcome> {
-  const waiting = oldestFirst(work.views).filter((run) => !hasEnded(run));
-  const next =
-    waiting.find(({ status }) => status?.phase === 'Running') ??
-    waiting.find(({ spec }) => spec.allNamespaces) ??
-    waiting[0];
-  if (next) await new BackupRunner(work, next).run();
+export const isRunning = ({ status }: Backup): boolean => status?.phase === 'Running';
+
+/** A start in the future comes from a clock that was wrong, and must not hold up the next run. */
+export const hasLasted = ({ status, metadata }: Backup, ms: number, nowMs: number): boolean =>
+  Math.abs(nowMs - parseTime(status?.startTime ?? metadata.creationTimestamp)) >= ms;
+
+/** One claim can make a run of the whole cluster last for hours, so the next one starts beside it. */
+export function mayStartBeside(running: readonly Backup[], nowMs: number): boolean {
+  const patienceMs = running.length > 1 ? LONG_PATIENCE_MS : PATIENCE_MS;
+  return running.every((run) => hasLasted(run, patienceMs, nowMs));
+}
+
+export async function reconcileQueue(work: BackupWork, queue: string): Promise<Outcome> {
+  const { views, clock } = work;
+  const runs = runsIn(views, queue);
+  await deleteOldRuns(work, runs);
+  await admitNewRuns(work, runs);
+  const next = runs.find(({ status }) => status?.phase === 'Pending');
+  if (!next) return done;
+  const running = runs.filter(isRunning);
+  const mayStart =
+    queue === CLUSTER_QUEUE
+      ? mayStartBeside(running, clock.now())
+      : running.length === 0 && [...views.runs.by('phase', 'Running')].length < NAMESPACE_RUNS_MAX;
+  if (!mayStart) return again(QUEUE_RECHECK_MS);
+  await advance(work, next, { phase: 'Running', startTime: formatTime(clock.now()), message: 'Checking the target' });
   return done;
 }
 
-export async function reconcileSchedule(work: BackupWork): Promise<Outcome> {
-  const { views, client, clock } = work;
-  await views.policies.fresh(); // It has the result of each run that has ended.
-  const runs = oldestFirst(views);
-  const policy = views.policies.get(POLICY_NAME);
-  await tidyRuns(work, runs);
-  if (policy) await trackRetention(work, policy);
-  if (!policy || policy.spec.suspend || policy.status?.takenOver) return done;
-  if (runs.some((run) => run.spec.allNamespaces && !hasEnded(run))) return done;
-  const { dueMs, spec } = planNextRun(policy, clock.now());
-  if (dueMs > clock.now()) return again(Math.min(dueMs - clock.now(), RECHECK_MS));
-  const metadata = { namespace: BACKUP_NAMESPACE, generateName: spec.missingSince ? 'retry-' : 'scheduled-' };
-  const lastScheduleTime = formatTime(clock.now());
-  await client.create(BACKUP_TYPE, { apiVersion: BACKUP_API_VERSION, kind: 'BackupRun', metadata, spec });
-  if (!spec.missingSince) await updatePolicy(work, () => ({ lastScheduleTime }));
-  return done;
+async function deleteOldRuns({ client }: BackupWork, runs: readonly Backup[]): Promise<void> {
+  for (const run of runs.filter(hasEnded).slice(0, -ENDED_KEPT))
+    await unlessGone(client.delete(BACKUP_TYPE, keyOfObject(run), { preconditions: { uid: run.metadata.uid } }));
 }
 
-async function trackRetention(work: BackupWork, policy: BackupPolicy): Promise<void> {
-  const retention = holdRetention(policy, work.clock.now());
-  if (isDeepStrictEqual(retention, policy.status?.retention)) return;
-  await updatePolicy(work, (_, stored) => ({ retention: holdRetention(stored, work.clock.now()) }));
-}
-
-/** However many scheduled times have passed, one run makes up for them. */
-export function planNextRun({ spec, status = {} }: BackupPolicy, nowMs: number): { dueMs: number; spec: BackupSpec } {
-  const { lastScheduleTime, failure } = status;
-  const schedule = parseSchedule(spec.schedule);
-  if (typeof schedule === 'string') throw new Error(`invalid schedule: ${schedule}`);
-  // A time in the future comes from a clock that was wrong.
-  if (!lastScheduleTime || parseTime(lastScheduleTime) > nowMs + RECHECK_MS)
-    return { dueMs: nowMs, spec: { allNamespaces: true } };
-  const dueMs = schedule.next(parseTime(lastScheduleTime), spec.timeZone ?? 'UTC') ?? Infinity;
-  const retryMs = failure ? parseTime(failure.time) + RETRY_MS : Infinity;
-  return dueMs <= Math.max(retryMs, nowMs)
-    ? { dueMs, spec: { allNamespaces: true } }
-    : { dueMs: retryMs, spec: { allNamespaces: true, missingSince: lastScheduleTime } };
-}
-
-async function tidyRuns({ client, clock }: BackupWork, runs: readonly Backup[]): Promise<void> {
-  // Those of the cluster count apart: a refused retry would be created again at once.
-  for (const own of Map.groupBy(runs, ({ metadata, spec }) => spec.allNamespaces || metadata.namespace).values()) {
-    for (const run of own.filter(hasEnded).slice(0, -ENDED_KEPT))
-      await unlessGone(client.delete(BACKUP_TYPE, keyOfObject(run), { preconditions: { uid: run.metadata.uid } }));
-    let waiting = own.filter(({ status }) => status?.phase === 'Pending').length;
-    for (const run of own.filter(({ status }) => !status?.phase)) {
-      const next: BackupStatus =
-        waiting++ < WAITING_MAX
-          ? { phase: 'Pending', message: 'Waiting for earlier backups' }
-          : {
-              phase: 'Failed',
-              message: `${WAITING_MAX} backups of this namespace are waiting already`,
-              completionTime: formatTime(clock.now()),
-            };
-      const change = ({ status }: Backup) => (status?.phase ? undefined : next);
-      await unlessGone(client.updateStatus(BACKUP_TYPE, keyOfObject(run), run.metadata.uid, change));
-    }
+async function admitNewRuns(work: BackupWork, runs: readonly Backup[]): Promise<void> {
+  let waiting = runs.filter(({ status }) => status?.phase === 'Pending').length;
+  for (const run of runs.filter(({ status }) => !status?.phase)) {
+    const next: BackupStatus =
+      waiting++ < WAITING_MAX
+        ? { phase: 'Pending', message: 'Waiting for earlier backups' }
+        : {
+            phase: 'Failed',
+            message: `${WAITING_MAX} backups of this namespace are waiting already`,
+            completionTime: formatTime(work.clock.now()),
+          };
+    await advance(work, run, next);
   }
+}
+
+/** Does nothing if the run's phase has changed meanwhile. */
+async function advance({ client }: BackupWork, run: Backup, next: BackupStatus): Promise<void> {
+  const change = ({ status }: Backup): BackupStatus | undefined =>
+    status?.phase === run.status?.phase ? next : undefined;
+  await unlessGone(client.updateStatus(BACKUP_TYPE, keyOfObject(run), run.metadata.uid, change));
 }

@@ -48,10 +48,21 @@ export async function accessFor(work: BackupWork, node: string, repository: stri
   return { ...access, kibPerSecond: siteLimitOf(work.views, node)?.kibPerSecond };
 }
 
+/** The node that runs the cluster's jobs. Throws BackupError. */
+export const findControlNode = async (work: BackupWork): Promise<string> =>
+  (await work.controlNodes.find(() => readRecoveryKey(work))).node;
+
+/** Throws BackupError. */
+export const installationOf = (work: BackupWork): Promise<string> =>
+  work.controlNodes.installation(() => readRecoveryKey(work));
+
+const readRecoveryKey = async (work: BackupWork): Promise<string> => (await readAccess(work)).recoveryKey;
+
 /** Suspends the policy of a restored cluster, because the original may still use the target. Throws BackupError. */
-export async function assertMayWrite({ views, jobs, client }: BackupWork): Promise<void> {
+export async function assertMayWrite(work: BackupWork): Promise<void> {
+  const { views, client } = work;
   policyOf(views);
-  const installation = await jobs.installation();
+  const installation = await installationOf(work);
   const { metadata, spec, status } = policyOf(views);
   if (spec.installation !== installation) {
     await client.update<BackupPolicy>(BACKUP_POLICY_TYPE, POLICY_NAME, metadata.uid, (stored) =>

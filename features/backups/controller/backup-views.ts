@@ -24,7 +24,9 @@ import {
   type Pod,
 } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
+import type { ControlNodes } from './control-nodes.js';
 import type { NodeJobs } from './node-jobs.js';
+import type { SharedTurns } from './shared-turns.js';
 
 interface ClaimUser {
   readonly pod: Pod;
@@ -52,15 +54,27 @@ export interface BackupViews {
 export interface BackupParts {
   readonly views: BackupViews;
   readonly jobs: NodeJobs;
+  readonly controlNodes: ControlNodes;
+  readonly turns: SharedTurns;
   readonly clock: Clock;
+  /** Aborts when the controller stops. */
+  readonly stopping: AbortSignal;
 }
 
 /** What one reconcile works with. */
 export type BackupWork = BackupParts & { readonly client: ResourceClient };
 
+/** The queue of the runs for all namespaces. That of any other run has the name of its namespace. */
+export const CLUSTER_QUEUE = '*';
+export const queueOf = ({ metadata, spec }: Backup): string =>
+  spec.allNamespaces ? CLUSTER_QUEUE : metadata.namespace!;
+
 const whole = <T>(type: string): ViewSpec<T> => ({ type, project: (object) => object as T });
 const policiesView = whole<BackupPolicy>(BACKUP_POLICY_TYPE);
-const runsView = whole<Backup>(BACKUP_TYPE);
+const runsView: ViewSpec<Backup> = {
+  ...whole(BACKUP_TYPE),
+  indexes: { queue: (run) => [queueOf(run)], phase: ({ status }) => [status?.phase ?? ''] },
+};
 const recordsView = whole<VolumeBackup>(VOLUME_BACKUP_TYPE);
 const transfersView: ViewSpec<VolumeTransfer> = {
   ...whole(VOLUME_TRANSFER_TYPE),

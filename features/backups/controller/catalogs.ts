@@ -58,7 +58,7 @@ export async function updatePolicy(
     }));
 }
 
-type Forget = (snapshots: readonly SnapshotTag[]) => Promise<unknown>;
+export type Forget = (snapshots: readonly SnapshotTag[]) => Promise<unknown>;
 
 const without = (all: readonly SnapshotTag[] = [], removed: readonly SnapshotTag[]): SnapshotTag[] =>
   all.filter((one) => !removed.some((other) => isSameTag(one, other)));
@@ -71,16 +71,19 @@ export async function pruneCluster(work: BackupWork, forget: Forget): Promise<vo
   await updatePolicy(work, ({ expired }) => ({ expired: without(expired, tags) }));
 }
 
-/** Also deletes a record that has neither a claim nor snapshots. */
-export async function pruneClaim(work: BackupWork, record: VolumeBackup, forget: Forget): Promise<void> {
-  const { views, client } = work;
+/** Deletes a record that has neither a claim nor snapshots. */
+export async function deleteUnusedRecord({ views, client }: BackupWork, record: VolumeBackup): Promise<void> {
   const key = keyOfObject(record);
   const { snapshots = [], expired = [], result } = record.status ?? {};
-  if (result && snapshots.length + expired.length === 0 && !isInUse(views, key)) {
-    const { uid, resourceVersion } = record.metadata;
-    await unlessGone(client.delete(VOLUME_BACKUP_TYPE, key, { preconditions: { uid, resourceVersion } }));
-  }
-  if (result === 'Failed' || expired.length === 0) return;
+  if (!result || snapshots.length + expired.length > 0 || isInUse(views, key)) return;
+  const { uid, resourceVersion } = record.metadata;
+  await unlessGone(client.delete(VOLUME_BACKUP_TYPE, key, { preconditions: { uid, resourceVersion } }));
+}
+
+export async function pruneClaim(work: BackupWork, record: VolumeBackup, forget: Forget): Promise<void> {
+  const { views } = work;
+  const key = keyOfObject(record);
+  const { expired = [] } = record.status ?? {};
   const active = itemsOf(views.transfers).flatMap((one) => (hasEnded(one) ? [] : (one.status?.volumes ?? [])));
   const tags = expired.filter(
     ({ targetId, repository }) =>

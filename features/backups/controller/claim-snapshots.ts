@@ -1,41 +1,24 @@
 /** The part of a BackupRun that takes the snapshots of claims and host paths. A repetition takes the missing ones. */
 import { detailsOf } from '../../../actors/controllers/storage/claim-note.js';
-import { Limiter } from '../../../runtime/process/limiter.js';
-import { nodesAtOnceOf, type Position } from '../../../schemas/backups/backup-policy.js';
+import { sleep } from '../../../runtime/process/clock.js';
 import type { VolumeBackupStatus, VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
+import { StatusError } from '../../../schemas/errors.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { HostPathState, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import { keyOf, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import { truncate } from '../../../schemas/text/truncate.js';
 import { volumeLabels } from '../target/volume-repository.js';
-import { BackupError, causeOf } from './backup-error.js';
+import { BackupError, causeOf, GaveWayError } from './backup-error.js';
 import { accessFor, policyOf, readAccess } from './backup-target.js';
 import { type BackupWork, isReady } from './backup-views.js';
 import { updateRecord } from './catalogs.js';
 import { type CoveredData, coverageOf, groupClaims, hasReservedName } from './claim-coverage.js';
+import type { Place, QueuedJob } from './job-queue.js';
 import { checkSnapshot, type ReportProgress } from './node-jobs.js';
 import { addExpired, isSameTag } from './retention.js';
+import type { RunContext } from './run-context.js';
 import { coverageOfHostPath, readInventory } from './run-inventory.js';
-
-/** What the snapshots need from their BackupRun. */
-export interface RunContext {
-  /** The run's UID. */
-  readonly tag: string;
-  readonly targetId: string;
-  readonly position: Position;
-  /** Each line fails the run. */
-  readonly failures: string[];
-  covers(key: ObjectKey): boolean;
-  /** Whether this run, or the one that it repeats, made the snapshot. */
-  isCurrent(snapshot: VolumeSnapshot): boolean;
-  /** Returns the catalog with the snapshot, and with the retention applied. */
-  addSnapshot(catalog: VolumeBackupStatus, snapshot: VolumeSnapshot): VolumeBackupStatus;
-  /** Shows the step in the run's status. Throws BackupError if the run must stop, as does `assertWanted`. */
-  begin(step: string): Promise<ReportProgress>;
-  assertWanted(): Promise<void>;
-  now(): string;
-}
 
 type Outcome = VolumeBackupStatus & Required<Pick<VolumeBackupStatus, 'result'>>;
 
@@ -44,9 +27,18 @@ const MESSAGE_CHARACTERS_MAX = 500;
 
 const EMPTIED = 'it had data, but is empty now: mount its disk, or create any file in it if it may be empty';
 
+/** An error of the API would otherwise be retried only after the slowest claim of the run. */
+const ATTEMPTS_MAX = 5;
+const RETRY_MS = 5_000;
+
 export class ClaimSnapshots {
-  readonly #counts = { BackedUp: 0, Failed: 0, Skipped: 0, NotCovered: 0 };
+  /** By the key of the VolumeBackup. */
+  readonly #results = new Map<ObjectKey, Outcome['result']>();
+  /** Those without a VolumeBackup. */
+  readonly #unrecorded: Outcome['result'][] = [];
+  #covered: readonly CoveredData[] = [];
   #hasOnlyClaims = true;
+  #places = 0;
 
   constructor(
     private readonly work: BackupWork,
@@ -55,24 +47,58 @@ export class ClaimSnapshots {
 
   /** The message of a complete run. */
   get summary(): string {
-    const { BackedUp, Skipped, NotCovered } = this.#counts;
-    return `Claims${this.#hasOnlyClaims ? '' : ' and other data'}: ${BackedUp} backed up, ${Skipped} skipped, ${NotCovered} not covered`;
+    const all = [...this.#results.values(), ...this.#unrecorded];
+    const count = (result: Outcome['result']): number => all.filter((one) => one === result).length;
+    return `Claims${this.#hasOnlyClaims ? '' : ' and other data'}: ${count('BackedUp')} backed up, ${count('Skipped')} skipped, ${count('NotCovered')} not covered`;
   }
 
+  /** The covered data that has no result yet. */
+  get unfinished(): CoveredData[] {
+    return this.#covered.filter(({ key }) => !this.#results.has(key));
+  }
+
+  get resultCount(): number {
+    return this.#results.size;
+  }
+
+  /** Whether none of its jobs has a place. */
+  get isWaiting(): boolean {
+    return this.#places === 0;
+  }
+
+  /** Leaves data unfinished only if the run gives way. */
   async take(): Promise<void> {
-    const { views } = this.work;
-    const covered = [...(await this.#selectClaims()), ...(await this.#selectHostPaths())];
-    // Bounds the load on the target. Each node backs up one group at a time.
-    const limiter = new Limiter(nodesAtOnceOf(policyOf(views).spec));
-    const backUpNode = async (all: readonly CoveredData[]) => {
-      for (const group of groupClaims(views, await this.#withoutUnreadable(all)))
-        if (group.every((claim) => this.#isBackedUp(claim))) this.#counts.BackedUp += group.length;
-        else await this.#backUpGroup(group, covered.length);
-    };
-    const byNode = [...Map.groupBy(covered, ({ node }) => node).values()];
+    this.#covered = [...(await this.#selectClaims()), ...(await this.#selectHostPaths())];
+    const lanes = Map.groupBy(this.#covered, ({ key, node }) => `${splitKey(key).namespace}/${node}`).values();
     // All must have settled before a retry begins.
-    for (const outcome of await Promise.allSettled(byNode.map((claims) => limiter.run(() => backUpNode(claims)))))
-      if (outcome.status === 'rejected') throw outcome.reason;
+    for (const outcome of await Promise.allSettled(Array.from(lanes, (lane) => this.#backUpLane(lane))))
+      if (outcome.status === 'rejected' && !(outcome.reason instanceof GaveWayError)) throw outcome.reason;
+  }
+
+  /** A lane is the data of one namespace on one node. */
+  async #backUpLane(lane: readonly CoveredData[]): Promise<void> {
+    const readable = await this.#repeatOnApiError(() => this.#withoutUnreadable(lane));
+    for (const group of groupClaims(this.work.views, readable))
+      await this.#repeatOnApiError(() => this.#backUpGroup(group));
+  }
+
+  async #repeatOnApiError<T>(step: () => Promise<T>): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!(error instanceof StatusError) || attempt === ATTEMPTS_MAX) throw error;
+        await sleep(this.work.clock, RETRY_MS, this.run.waiting);
+      }
+    }
+  }
+
+  #inPlace<T>({ key, node }: CoveredData, needs: Partial<QueuedJob>, work: (place: Place) => Promise<T>): Promise<T> {
+    const job = { namespace: splitKey(key).namespace!, node, ...needs };
+    return this.work.turns.snapshots.run(job, this.run.waiting, (place) => {
+      this.#places++;
+      return work(place).finally(() => this.#places--);
+    });
   }
 
   async #selectClaims(): Promise<CoveredData[]> {
@@ -82,7 +108,7 @@ export class ClaimSnapshots {
     const covered: CoveredData[] = [];
     for (const [key, claim] of [...views.claims.all()].filter(([one]) => this.run.covers(one))) {
       const found = coverageOf(views, claim);
-      if (hasReservedName(claim)) this.#counts.NotCovered++;
+      if (hasReservedName(claim)) this.#unrecorded.push('NotCovered');
       else if ('method' in found) covered.push(found);
       else await this.#record(key, { ...found, claimUid: claim.metadata.uid });
     }
@@ -98,7 +124,7 @@ export class ClaimSnapshots {
       if (item.state === 'ReadOnly' || !this.run.covers(key)) continue;
       this.#hasOnlyClaims = false;
       const found = item.record ? await coverageOfHostPath(this.work, inventory, item) : undefined;
-      if (!found) this.#counts[item.state === 'Accepted' ? 'Skipped' : 'NotCovered']++;
+      if (!found) this.#unrecorded.push(item.state === 'Accepted' ? 'Skipped' : 'NotCovered');
       else if ('method' in found) covered.push(found);
       else await this.#record(key, { claimUid: undefined, ...found, node: item.nodes?.[0] }, item.name);
     }
@@ -111,7 +137,10 @@ export class ClaimSnapshots {
     const [{ node }, paths] = [all[0]!, all.flatMap(({ hostPath }) => hostPath ?? [])];
     if (paths.length === 0 || !isReady(views.nodes.get(node))) return [...all];
     const request = { paths, target: policyOf(views).spec.target };
-    const states = await jobs.run(node, 'inspectHostPaths', request).catch(causeOf);
+    const states = await this.#inPlace(all[0]!, {}, () =>
+      jobs.run(node, 'inspectHostPaths', request, () => this.run.assertWanted()).catch(causeOf),
+    );
+    await this.run.assertWanted();
     const readable = all.filter(({ hostPath }) => !hostPath);
     for (const [i, data] of all.filter(({ hostPath }) => hostPath).entries()) {
       const omission =
@@ -141,28 +170,65 @@ export class ClaimSnapshots {
   }
 
   #isBackedUp({ key, repository }: CoveredData): boolean {
-    const { snapshots, result } = this.work.views.records.get(key)?.status ?? {};
-    const last = snapshots?.at(-1);
-    if (result !== 'BackedUp' || last?.repository !== repository || last.targetId !== this.run.targetId) return false;
-    return this.run.isCurrent(last);
+    const { snapshots = [], result } = this.work.views.records.get(key)?.status ?? {};
+    const isHere = (one: VolumeSnapshot): boolean =>
+      one.repository === repository && one.targetId === this.run.targetId;
+    // Another run may have reached the claim since.
+    if (snapshots.some((one) => one.tag === this.run.tag && isHere(one))) return true;
+    const last = snapshots.at(-1);
+    return result === 'BackedUp' && last !== undefined && isHere(last) && this.run.isCurrent(last);
   }
 
-  async #backUpGroup(group: readonly CoveredData[], total: number): Promise<void> {
-    const [first, claims] = [group[0]!, group.filter(({ volume }) => volume)];
-    const step = `Backing up ${first.hostPath ?? first.key} (${this.#counts.BackedUp} of ${total} done)`;
+  /** Returns whether the group needs no snapshots, and then counts it. */
+  #skipIfBackedUp(group: readonly CoveredData[]): boolean {
+    if (!group.every((data) => this.#isBackedUp(data))) return false;
+    for (const { key } of group) this.#results.set(key, 'BackedUp');
+    return true;
+  }
+
+  async #backUpGroup(group: readonly CoveredData[], avoidsCopies = false): Promise<void> {
+    if (this.#skipIfBackedUp(group)) return;
+    const first = group[0]!;
+    const keys = group.map(({ key }) => key);
+    const mayHaveLackedRoom = await this.#inPlace(
+      first,
+      { copies: first.method !== 'Command', avoidsCopies },
+      (place) =>
+        this.work.turns.withClaims(keys, async () => {
+          const failure = this.#skipIfBackedUp(group) ? undefined : await this.#attempt(group);
+          if (failure === undefined) return false;
+          // The other copy may have taken the space, or the disk's time during the pause.
+          if (place.hasSharedDisk && !avoidsCopies) return true;
+          await this.#giveUp(group, failure);
+          return false;
+        }),
+    );
+    if (mayHaveLackedRoom) await this.#backUpGroup(group, true);
+  }
+
+  /** Takes and lists the snapshots. Returns why that failed. */
+  async #attempt(group: readonly CoveredData[]): Promise<string | undefined> {
+    const [first, total] = [group[0]!, this.#covered.length];
+    const step = `Backing up ${first.hostPath ?? first.key} (${total - this.unfinished.length} of ${total} done)`;
     const report = await this.run.begin(step);
     const time = this.run.now();
     const nodeAddress = this.work.views.nodes.get(first.node)?.address;
     const results = await this.#takeSnapshots(group, time, report).catch(causeOf);
     await this.run.assertWanted();
-    if (typeof results !== 'string') {
+    if (typeof results === 'string') return results;
+    await this.run.inOrder(async () => {
       for (const [i, data] of group.entries()) await this.#recordSnapshot(data, results[i]!, { time, nodeAddress });
-      return;
-    }
-    // A host path that is too large or too busy must not cost its pod's claims their backup.
+    });
+    return undefined;
+  }
+
+  /** A host path that is too large or too busy must not cost its pod's claims their backup. */
+  async #giveUp(group: readonly CoveredData[], failure: string): Promise<void> {
+    const claims = group.filter(({ volume }) => volume);
     const isMixed = claims.length > 0 && claims.length < group.length;
-    for (const data of group) if (!isMixed || data.hostPath) await this.#recordFailure(data, results);
-    if (isMixed) await this.#backUpGroup(claims, total);
+    for (const data of group) if (!isMixed || data.hostPath) await this.#recordFailure(data, failure);
+    const ofClaims = isMixed ? await this.#attempt(claims) : undefined;
+    if (ofClaims !== undefined) await this.#giveUp(claims, ofClaims);
   }
 
   #recordSnapshot(
@@ -181,7 +247,10 @@ export class ClaimSnapshots {
 
   async #recordFailure({ key, claimUid, repository, node, hostPath }: CoveredData, message: string): Promise<void> {
     const { views } = this.work;
-    if (!hostPath && views.claims.get(key)?.metadata.uid !== claimUid) return;
+    if (!hostPath && views.claims.get(key)?.metadata.uid !== claimUid) {
+      this.#covered = this.#covered.filter((one) => one.key !== key);
+      return;
+    }
     const tag = { targetId: this.run.targetId, repository, tag: this.run.tag };
     await this.#record(
       key,
@@ -198,7 +267,8 @@ export class ClaimSnapshots {
     const { node } = group[0]!;
     if (!isReady(views.nodes.get(node))) throw new BackupError(`node ${node} is not ready`);
     const { recoveryKey } = await readAccess(this.work);
-    const { position } = this.run;
+    await this.#removeStaleLocks(group, report);
+    const position = this.run.nextPosition();
     const volumes = await Promise.all(
       group.map(async (data) => {
         const { repository, method, claimUid } = data;
@@ -208,7 +278,19 @@ export class ClaimSnapshots {
     );
     const pauseLimitMs = policyOf(views).spec.pauseLimitSeconds * 1_000;
     const results = await jobs.run(node, 'snapshot', { volumes, tag: this.run.tag, pauseLimitMs }, report);
+    this.run.noteRestic(node, results?.[0]);
     return group.map((_, i) => checkSnapshot(results?.[i]));
+  }
+
+  /** An interrupted removal leaves a lock that only the control-plane node can recognize as stale. */
+  async #removeStaleLocks(group: readonly CoveredData[], report: ReportProgress): Promise<void> {
+    const { views, jobs } = this.work;
+    const repositories = group
+      .filter(({ key, repository }) =>
+        views.records.get(key)?.status?.expired?.some((one) => one.repository === repository),
+      )
+      .map(({ repository }) => repository);
+    if (repositories.length > 0) await jobs.run(this.run.controlNode, 'checkTarget', { repositories }, report);
   }
 
   async #record(
@@ -223,7 +305,7 @@ export class ClaimSnapshots {
       ...outcome,
       ...change?.(status),
     })).catch(causeOf);
-    this.#counts[outcome.result]++;
+    this.#results.set(key, outcome.result);
     if (refusal || outcome.result === 'Failed')
       this.run.failures.push(`failed to back up ${hostPath ?? key}: ${refusal ?? outcome.message}`);
   }

@@ -1,5 +1,5 @@
 /** The part of a BackupRun that saves the cluster's objects and keys, and decides which of their snapshots expire. */
-import type { NamespaceIdentity, ObjectsSnapshot } from '../../../schemas/backups/backup-policy.js';
+import type { NamespaceIdentity, ObjectsSnapshot, Position } from '../../../schemas/backups/backup-policy.js';
 import { effectiveKeep } from '../../../schemas/backups/held-retention.js';
 import { shortId } from '../../../schemas/backups/snapshot-order.js';
 import { CLUSTER_REPOSITORY } from '../restic/repository-access.js';
@@ -7,9 +7,9 @@ import { BackupError, causeOf } from './backup-error.js';
 import { policyOf } from './backup-target.js';
 import type { BackupWork } from './backup-views.js';
 import { updatePolicy } from './catalogs.js';
-import type { RunContext } from './claim-snapshots.js';
 import { checkSnapshot } from './node-jobs.js';
 import { expireCluster, selectExpiring, withSnapshot } from './retention.js';
+import type { RunContext } from './run-context.js';
 
 /** Bounds the size of the policy. A snapshot that is the last of more namespaces is simply never released. */
 const LAST_OF_MAX = 20;
@@ -23,14 +23,15 @@ export class ClusterSnapshots {
   ) {}
 
   /** `namespace` is that of a run that is not for all. */
-  async save(namespace: string | undefined): Promise<void> {
-    const { tag, targetId, position } = this.run;
+  async save(tag: string, position: Position, namespace: string | undefined): Promise<void> {
+    const { targetId } = this.run;
     const report = await this.run.begin("Backing up the cluster's objects and keys");
     const described = { tag, time: this.run.now(), position, namespace };
     const missed = this.#listed.flatMap(({ lastOf = [] }) => lastOf.flatMap(({ uid }) => uid ?? []));
     const result = await this.work.jobs.run(this.node, 'saveCluster', { ...described, missed }, report);
     await this.run.assertWanted();
     const added = { ...described, ...checkSnapshot(result), targetId, repository: CLUSTER_REPOSITORY };
+    this.run.noteRestic(this.node, result);
     await updatePolicy(this.work, (catalog) => ({
       snapshots: withSnapshot<ObjectsSnapshot>(catalog, added).map((one) => release(one, result.present ?? [])),
     }));

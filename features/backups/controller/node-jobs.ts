@@ -1,12 +1,9 @@
 /** Runs the jobs of schemas/messages/backup-jobs.ts on nodes. */
-import type { NodeItem } from '../../../actors/controllers/node-view.js';
 import type { Bus } from '../../../bus/bus.js';
 import { nodeAskSubject } from '../../../bus/subjects.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { Random } from '../../../runtime/process/random.js';
-import type { View } from '../../../runtime/views/view.js';
 import { StatusError } from '../../../schemas/errors.js';
-import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import type {
   JobKind,
   JobRequest,
@@ -15,20 +12,13 @@ import type {
   SnapshotResult,
 } from '../../../schemas/messages/backup-jobs.js';
 import { truncate } from '../../../schemas/text/truncate.js';
-import { BackupError, causeOf } from './backup-error.js';
-import { isReady, itemsOf } from './backup-views.js';
+import { BackupError } from './backup-error.js';
 
 interface JobPorts {
   readonly bus: Pick<Bus, 'ask'>;
   readonly clock: Clock;
   readonly random: Random;
-  readonly nodes: View<NodeItem>;
   readonly stopping: AbortSignal;
-}
-
-interface ControlNode {
-  readonly node: string;
-  readonly installation: string;
 }
 
 /** Called while a job runs. A BackupError cancels the job. */
@@ -40,11 +30,8 @@ const SILENCE_MAX_MS = 60_000;
 const JOB_HOURS_MAX = 24;
 const POLL_GAP_MS = 250;
 const MESSAGE_CHARACTERS_MAX = 500;
-const CONTROL_NODES_TRIED_MAX = 5;
 
 export class NodeJobs {
-  #installation: string | undefined;
-
   constructor(private readonly ports: JobPorts) {}
 
   /** Throws BackupError if the job fails or its node stays silent. The job may have taken effect nevertheless. */
@@ -69,6 +56,9 @@ export class NodeJobs {
         if (state?.kind === 'failed' || clock.monotonic() - heardMs > SILENCE_MAX_MS) throw new BackupError(message);
         if (clock.monotonic() - startedMs > JOB_HOURS_MAX * 3_600_000)
           throw new BackupError(`node ${node} did not finish within ${JOB_HOURS_MAX} hours`);
+        // Everything waits for this job, and a worker may be asked.
+        if (kind === 'identify' && clock.monotonic() - startedMs > SILENCE_MAX_MS)
+          throw new BackupError(`node ${node} did not identify itself`);
         await report?.(message);
       }
     } catch (error) {
@@ -76,29 +66,6 @@ export class NodeJobs {
       void this.#ask(node, 'cancelBackupJob', { id }).catch(() => {});
       throw error;
     }
-  }
-
-  /** Finds a node that can run the cluster's jobs, and prefers an upgraded one. Throws BackupError. */
-  async findControlNode(): Promise<ControlNode> {
-    const all = itemsOf(this.ports.nodes).sort((a, b) => +isReady(b) - +isReady(a) || (a.name < b.name ? -1 : 1));
-    const labelled = all.filter(({ labels }) => CONTROL_PLANE_LABEL in labels);
-    let cause: string | undefined;
-    let outdated: ControlNode | undefined;
-    // Non-voting nodes have the label too, and refuse at once.
-    const tried = Math.max(CONTROL_NODES_TRIED_MAX, labelled.filter(isReady).length);
-    for (const { name: node } of (labelled.length > 0 ? labelled : all).slice(0, tried)) {
-      const found = await this.run(node, 'identify', {}).catch(causeOf);
-      if (typeof found === 'string') cause ??= found;
-      else if (found.readsOrder) return { node, installation: found.installation };
-      else outdated ??= { node, installation: found.installation };
-    }
-    if (outdated) return outdated;
-    throw new BackupError(cause ?? 'the cluster has no node');
-  }
-
-  /** A restore of the cluster, which changes it, also restarts this process. Throws BackupError. */
-  async installation(): Promise<string> {
-    return (this.#installation ??= (await this.findControlNode()).installation);
   }
 
   /** Undefined if there is no response. */

@@ -2,6 +2,7 @@
 import type {
   Catalog,
   ObjectsSnapshot,
+  Position,
   Retention,
   Snapshot,
   SnapshotTag,
@@ -84,11 +85,25 @@ export function retainClaim(
   return { snapshots, expired: addExpired({ ...catalog, snapshots }, own) };
 }
 
+/** The tag of a snapshot of the cluster that a run makes while some of its claims are unfinished. */
+export const interimTag = (runUid: string, { term, sequence }: Position): string => `${runUid}.${term}.${sequence}`;
+
+/** Leaves out each interim snapshot that the next one of its run has replaced. It must not take that one's place. */
+function withoutReplaced(snapshots: readonly ObjectsSnapshot[]): ObjectsSnapshot[] {
+  const ofCluster = snapshots.filter(({ namespace }) => namespace === undefined);
+  const runOf = (one: ObjectsSnapshot | undefined): string | undefined => one?.tag.split('.')[0];
+  const replaced = new Set(
+    ofCluster.filter((one, i) => one.tag !== runOf(one) && runOf(one) === runOf(ofCluster[i + 1])),
+  );
+  return snapshots.filter((one) => !replaced.has(one));
+}
+
 /** The runs of one namespace compete with those of the cluster, but never displace them, nor another namespace's. */
 export function selectExpiring(snapshots: readonly ObjectsSnapshot[], keep: Retention): ObjectsSnapshot[] {
   const kept = new Set<ObjectsSnapshot>();
+  const candidates = withoutReplaced(snapshots);
   for (const scope of new Set(snapshots.map(({ namespace }) => namespace))) {
-    const rivals = snapshots.filter(({ namespace }) => namespace === undefined || namespace === scope);
+    const rivals = candidates.filter(({ namespace }) => namespace === undefined || namespace === scope);
     for (const one of selectKept(rivals, keep)) if (one.namespace === scope) kept.add(one);
   }
   return snapshots.filter((one) => !kept.has(one) && !one.lastOf?.length);

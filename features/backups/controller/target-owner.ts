@@ -5,7 +5,7 @@ import type { TargetState } from '../../../schemas/messages/backup-jobs.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { describeForeignEntry, findForeignEntry } from '../target/ownership.js';
 import { BackupError, causeOf } from './backup-error.js';
-import { assertMayWrite, policyOf, takenOverError } from './backup-target.js';
+import { assertMayWrite, findControlNode, policyOf, takenOverError } from './backup-target.js';
 import type { BackupWork } from './backup-views.js';
 import { updatePolicy } from './catalogs.js';
 
@@ -17,7 +17,7 @@ const RETRY_MS = 300_000;
 export async function assertOwner(work: BackupWork, controlNode?: string): Promise<TargetState> {
   const { views, jobs, client, clock } = work;
   await assertMayWrite(work);
-  const state = await jobs.run(controlNode ?? (await jobs.findControlNode()).node, 'inspectTarget', {});
+  const state = await jobs.run(controlNode ?? (await findControlNode(work)), 'inspectTarget', {});
   await views.policies.fresh();
   await assertMayWrite(work);
   const { metadata, spec, status } = policyOf(views);

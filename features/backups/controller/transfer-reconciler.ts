@@ -12,20 +12,20 @@ import {
 import { keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { BackupError, causeOf } from './backup-error.js';
-import { assertMayWrite } from './backup-target.js';
+import { assertMayWrite, installationOf } from './backup-target.js';
 import { type BackupParts, type BackupWork, isLost, itemsOf, refresh } from './backup-views.js';
 import { throwRefusal } from './catalogs.js';
 import { planTransfer } from './plan-transfer.js';
 import { TransferObjects } from './transfer-objects.js';
 import { TransferPhases } from './transfer-phases.js';
+import { hasPlace } from './transfer-places.js';
 
 /** Keeps a deleted transfer until its nodes have released their volumes. */
 const FINALIZER = 'backup.troupe.dev/transfer';
-/** The second keeps one user from occupying all places. */
-const COPYING_MAX = 8;
-const COPYING_PER_NAMESPACE_MAX = 4;
 /** Each is planned again at every retry. */
 const WAITING_PER_NAMESPACE_MAX = 100;
+/** Keeps a flood of new transfers from taking all workers of the controller. */
+const PLANNING_PER_NAMESPACE_MAX = 16;
 const RETRY_MS = 2_000;
 /** Far longer than a scheduler's view of the PersistentVolume can be behind. */
 const STRAYS_MS = 120_000;
@@ -37,6 +37,8 @@ const WAITING = '; waiting to undo it: ';
 export class TransferReconciler {
   /** Each plan must see the earlier ones. */
   readonly #planning = new Limiter(1);
+  /** By namespace, how many transfers wait for that. */
+  readonly #planners = new Map<string, number>();
 
   constructor(private readonly parts: BackupParts) {}
 
@@ -47,7 +49,7 @@ export class TransferReconciler {
     if (hasEnded(transfer)) return cleanUp(work, transfer);
     const { phase, message = '' } = transfer.status ?? {};
     try {
-      if (!phase) return await this.#planning.run(() => begin(work, transfer));
+      if (!phase) return await this.#begin(work, transfer);
       await writeStatus(work, transfer, await advance(work, transfer).catch(throwRefusal));
       return done;
     } catch (error) {
@@ -59,25 +61,37 @@ export class TransferReconciler {
       return again(RETRY_MS);
     }
   }
+
+  async #begin(work: BackupWork, transfer: VolumeTransfer): Promise<Outcome> {
+    const namespace = transfer.metadata.namespace!;
+    const before = this.#planners.get(namespace) ?? 0;
+    if (before >= PLANNING_PER_NAMESPACE_MAX) return again(RETRY_MS);
+    this.#planners.set(namespace, before + 1);
+    try {
+      return await this.#planning.run(() => begin(work, transfer));
+    } finally {
+      const left = this.#planners.get(namespace)! - 1;
+      if (left > 0) this.#planners.set(namespace, left);
+      else this.#planners.delete(namespace);
+    }
+  }
 }
 
 async function begin(work: BackupWork, transfer: VolumeTransfer): Promise<Outcome> {
-  const { views, jobs } = work;
-  const installation = await jobs.installation();
+  const { views } = work;
+  const installation = await installationOf(work);
   await refresh(views);
   assertWanted(work, transfer);
   if ((transfer.status?.installation ?? installation) !== installation) throw new BackupError(RESTORED);
   if (transfer.spec.action === 'Move') await assertMayWrite(work);
   const plan = planTransfer(views, transfer);
-  const copying = itemsOf(views.transfers).filter(({ status }) => status?.phase === 'Copying');
   const isOwn = ({ metadata }: VolumeTransfer) => metadata.namespace === transfer.metadata.namespace;
-  const own = copying.filter(isOwn);
   const waiting = itemsOf(views.transfers).filter((one) => isOwn(one) && one.status && !one.status.phase);
   if (!transfer.status && waiting.length >= WAITING_PER_NAMESPACE_MAX)
     throw new BackupError(`${waiting.length} transfers of this namespace are waiting already: try again later`);
   if (plan.volumes.length === 0)
     await writeStatus(work, transfer, { phase: 'Complete', message: `The data is on node ${plan.node} already` });
-  else if (copying.length >= COPYING_MAX || own.length >= COPYING_PER_NAMESPACE_MAX)
+  else if (!hasPlace(itemsOf(views.transfers), { ...transfer, status: plan }))
     await writeStatus(work, transfer, { installation, message: 'Waiting for other transfers' });
   else {
     await setFinalizer(work, transfer, true);
@@ -96,8 +110,7 @@ async function advance(work: BackupWork, transfer: VolumeTransfer): Promise<Volu
     await writeStatus(work, transfer, { message: progress });
   });
   if (phase === 'Undoing') return { ...(await phases.undo()), message: message.split(WAITING)[0] };
-  if (transfer.status!.installation !== (await work.jobs.installation()))
-    return { phase: 'Undoing', message: RESTORED };
+  if (transfer.status!.installation !== (await installationOf(work))) return { phase: 'Undoing', message: RESTORED };
   if (phase === 'Switching') return phases.switch();
   const next = await (phase === 'Copying' ? phases.copy() : phases.stop());
   assertWanted(work, transfer);

@@ -1,17 +1,23 @@
 /** The part of the controller that is loaded on first use: its views, its keys, and what reconciles each. */
-import type { Controller, ControllerContext } from '../../../runtime/reconcile/controller.js';
-import { keyOfObject } from '../../../schemas/meta/object.js';
+import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import { keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import type { BackupDependencies } from './backup-controller.js';
-import { reconcileRuns, reconcileSchedule } from './backup-queue.js';
-import { type BackupParts, openViews } from './backup-views.js';
+import { isRunning, reconcileQueue } from './backup-queue.js';
+import { BackupRunner } from './backup-runner.js';
+import { reconcileSchedule } from './backup-schedule.js';
+import { type BackupParts, type BackupWork, openViews, queueOf } from './backup-views.js';
+import { ControlNodes } from './control-nodes.js';
 import { NodeJobs } from './node-jobs.js';
+import { SharedTurns } from './shared-turns.js';
 import { OwnerCheck } from './target-owner.js';
 import { TransferReconciler } from './transfer-reconciler.js';
 
 /** All other keys are those of VolumeTransfers. */
 const SCHEDULE = '*schedule';
-const RUNS = '*runs';
 const OWNER = '*owner';
+/** These are followed by the name of a queue, and by the key of a BackupRun. */
+const QUEUE = '*queue ';
+const RUN = '*run ';
 
 export async function openBackups(
   deps: BackupDependencies,
@@ -19,7 +25,9 @@ export async function openBackups(
   stopping: AbortSignal,
 ): Promise<BackupParts> {
   const views = await openViews(all);
-  return { views, clock, jobs: new NodeJobs({ ...deps, clock, nodes: views.nodes, stopping }) };
+  const jobs = new NodeJobs({ ...deps, clock, stopping });
+  const controlNodes = new ControlNodes(jobs, views.nodes, deps.random);
+  return { views, clock, jobs, controlNodes, turns: new SharedTurns(clock, views), stopping };
 }
 
 export function watchBackups(parts: BackupParts, context: ControllerContext): Controller['reconcile'] {
@@ -27,7 +35,11 @@ export function watchBackups(parts: BackupParts, context: ControllerContext): Co
   const reconciler = new TransferReconciler(parts);
   const ownerCheck = new OwnerCheck();
   context.watch(policies, () => [SCHEDULE, OWNER]);
-  context.watch(runs, () => [SCHEDULE, RUNS]);
+  context.watch(runs, (run, key) => [
+    QUEUE + queueOf(run),
+    ...(run.spec.allNamespaces ? [SCHEDULE] : []),
+    ...(isRunning(run) ? [RUN + key] : []),
+  ]);
   context.watch(transfers, (_, key) => [key]);
   context.watch(users, ({ claims }) =>
     claims.flatMap((claim) => Array.from(transfers.by('claim', claim), keyOfObject)),
@@ -35,6 +47,14 @@ export function watchBackups(parts: BackupParts, context: ControllerContext): Co
   return (key, client) => {
     if (key === SCHEDULE) return reconcileSchedule({ ...parts, client });
     if (key === OWNER) return ownerCheck.reconcile({ ...parts, client });
-    return key === RUNS ? reconcileRuns({ ...parts, client }) : reconciler.reconcile(key, client);
+    if (key.startsWith(QUEUE)) return reconcileQueue({ ...parts, client }, key.slice(QUEUE.length));
+    if (key.startsWith(RUN)) return reconcileRun({ ...parts, client }, key.slice(RUN.length));
+    return reconciler.reconcile(key, client);
   };
+}
+
+async function reconcileRun(work: BackupWork, key: ObjectKey): Promise<Outcome> {
+  const run = work.views.runs.get(key);
+  if (run && isRunning(run)) await new BackupRunner(work, run).run();
+  return done;
 }

@@ -10,16 +10,20 @@ import { accessTo, CLUSTER_REPOSITORY } from '../restic/repository-access.js';
 import type { Restic } from '../restic/restic.js';
 import { ResticError } from '../restic/restic-error.js';
 import { readClusterHistory, snapshotLabels } from '../target/cluster-repository.js';
+import { proveControlNode } from '../target/proofs.js';
 import { findLostNamespaces, LAYOUT, readIndex, restorableUids } from '../target/snapshot-index.js';
 import { withExport } from './cluster-export.js';
 import type { JobContext, JobHandler } from './job-context.js';
 import { locateCluster } from './locate-cluster.js';
 
 export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } = {
-  identify: async (_, context) => ({
-    installation: ensureInstallation(locateCluster(context), context.agent.random),
-    readsOrder: true,
-  }),
+  async identify({ challenge }, context) {
+    const cluster = locateCluster(context);
+    const identity = { installation: ensureInstallation(cluster, context.agent.random), readsOrder: true };
+    if (challenge === undefined) return identity;
+    const { access } = await withOwnClient(cluster, readPolicy);
+    return { ...identity, proof: proveControlNode(access.recoveryKey, context.agent.nodeName, challenge) };
+  },
 
   async inspectTarget(_, context) {
     const { policy, open } = await openTarget(context);
@@ -48,7 +52,11 @@ export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } =
     return withExport(context, async (directory) => {
       const uids = restorableUids(JSON.parse(await readFile(path.join(directory, LAYOUT.index), 'utf8')));
       const result = await restic.backUpDirectory(directory, { tag, time, labels, readsAll: true });
-      return { ...result, present: missed.filter((uid) => uids.has(uid)) };
+      return {
+        ...result,
+        present: missed.filter((uid) => uids.has(uid)),
+        hasOutdatedRestic: context.hasOutdatedRestic(),
+      };
     });
   },
 

@@ -31,6 +31,8 @@ export interface JobContext {
   disk(): JobDisk;
   /** The result has this job's signal and progress, and can access every file. Throws one line without restic. */
   openRestic(access: RepositoryAccess, options?: Partial<ResticOptions>): Promise<Restic>;
+  /** Whether the restic that was last opened is too old for restores. */
+  hasOutdatedRestic(): boolean;
   /** A cancelled handler must settle soon, and only when its processes have exited. */
   readonly signal: AbortSignal;
   /** Sets the job's message. */

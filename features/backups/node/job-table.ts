@@ -1,6 +1,7 @@
 /** Runs a node's backup jobs, and keeps their states for the controller's polls. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
+import { CLUSTER_REPOSITORY } from '../restic/repository-access.js';
 import type { JobContext } from './job-context.js';
 
 export type JobControl = Pick<JobContext, 'signal' | 'progress'>;
@@ -28,10 +29,8 @@ const UNPOLLED_MINUTES_MAX = 5;
 const ACTIVE_MAX = 64;
 /** A job that has been forgotten runs again, which is safe. */
 const RESULTS_MAX = 256;
-/** No volume has this name. */
-const TARGET_LOCK = '/';
 /** Runs and transfers ask these at the same time, so they must neither replace nor wait for each other. */
-const READING: readonly JobKind[] = ['identify', 'inspectTarget', 'inspectHostPaths'];
+const UNLOCKED: readonly JobKind[] = ['identify', 'inspectTarget', 'inspectHostPaths', 'checkTarget'];
 
 export class JobTable {
   readonly #active = new Map<string, ActiveJob>();
@@ -142,5 +141,12 @@ const abort = (job: ActiveJob, cause: string): void =>
 function scopeOf({ kind, request }: BackupJob): Scope {
   if ('transfer' in request) return { owner: request.transfer, locks: [request.volume] };
   if ('volumes' in request) return { owner: request.tag, locks: request.volumes.map(({ volume }) => volume) };
-  return { owner: 'tag' in request ? request.tag : undefined, locks: READING.includes(kind) ? [] : [TARGET_LOCK] };
+  // A slow removal in one claim's repository must not hold up the cluster's snapshots.
+  if ('snapshots' in request)
+    return { owner: undefined, locks: request.snapshots.map(({ repository }) => lockOf(repository)) };
+  const locks = UNLOCKED.includes(kind) ? [] : [lockOf(CLUSTER_REPOSITORY)];
+  return { owner: 'tag' in request ? request.tag : undefined, locks };
 }
+
+/** No volume has such a name. */
+const lockOf = (repository: string): string => `/${repository}`;

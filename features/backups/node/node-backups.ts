@@ -30,7 +30,10 @@ export class NodeBackups {
 
   readonly #handlers: { readonly [K in JobKind]?: JobHandler<K> } = {
     fetch: (step, context) => this.#transfers.fetch(step, (name) => downloadVolume(step.snapshot, name, context)),
-    snapshot: takeSnapshots,
+    async snapshot(request, context) {
+      const results = await takeSnapshots(request, context);
+      return results.map((result) => ({ ...result, hasOutdatedRestic: context.hasOutdatedRestic() }));
+    },
     inspectHostPaths,
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
@@ -81,7 +84,8 @@ export class NodeBackups {
       hostRoot: this.node.machine?.hostRoot,
       baselines: this.#baselines,
       disk: () => this.#jobDisk(),
-      openRestic: (access, options) => this.#restic.open(access, { ...control, ...options }),
+      openRestic: (access, options) => this.#restic.open(access, { ...control, ...options }, kind === 'fetch'),
+      hasOutdatedRestic: () => this.#restic.isOutdated,
     };
     try {
       return await (this.#handlers[kind] as JobHandler<K>)(request, context);

@@ -6,12 +6,13 @@ import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js'
 import { Progress } from '../../../server/process/progress.js';
 import type { NodeContext } from '../../feature.js';
 import { addressOf, CALLS } from '../container/messages.js';
-import { provideRestic } from '../container/provide-restic.js';
+import { ContainerRestic } from '../container/container-restic.js';
 import { RelayedConnection } from '../container/relayed-connection.js';
 import { fetchRestic, findRestic } from '../restic/find-restic.js';
 import { Restic } from '../restic/restic.js';
 import type { ResticOptions } from '../restic/run-restic.js';
 import { type StartProcess, startChild } from '../restic/start-process.js';
+import { type ResticOrigin, ResticSupply } from './restic-supply.js';
 import { asAgentUser, startContained } from './start-contained.js';
 
 /** The cache has only indexes and directory listings, encrypted. */
@@ -23,16 +24,17 @@ export class NodeRestic {
     ResticOptions,
     'clock' | 'cacheDirectory' | 'start' | 'wrapper' | 'connect' | 'removeUnusedKeys'
   >;
-  #search: Promise<string> | undefined;
+  readonly #supply: ResticSupply;
   #isCacheUsed = false;
 
   constructor(
-    private readonly node: NodeContext,
+    node: NodeContext,
     private readonly agent: AgentView,
   ) {
     const [contained, root] = [node.machine?.startAsRoot, agent.volumes.builtIn?.directories.root];
     const userLink = node.machine?.userLink;
     this.startAsRoot = contained ? startContained(contained) : startChild;
+    this.#supply = new ResticSupply(originOf(node), agent.clock);
     this.#options = {
       clock: agent.clock,
       cacheDirectory: root && join(root, '.restic-cache'),
@@ -43,9 +45,15 @@ export class NodeRestic {
     };
   }
 
-  async open(access: RepositoryAccess, options: Partial<ResticOptions>): Promise<Restic> {
-    // Concurrent jobs share one download.
-    const executable = await (this.#search ??= this.#find().finally(() => (this.#search = undefined)));
+  get isOutdated(): boolean {
+    return this.#supply.isOutdated;
+  }
+
+  /** Throws one line without a restic, which for a job that `restores` must be a current one. */
+  async open(access: RepositoryAccess, options: Partial<ResticOptions>, restores: boolean): Promise<Restic> {
+    const executable = await this.#supply.provide(restores).catch(({ message }: Error) => {
+      throw new Error(`on node ${this.agent.nodeName}, ${message}`);
+    });
     this.#isCacheUsed = true;
     return new Restic(access, { ...this.#options, executable, ...options });
   }
@@ -60,17 +68,11 @@ export class NodeRestic {
       bytes += (await stat(join(cacheDirectory, name))).size;
     if (bytes > CACHE_BYTES_MAX) await rm(cacheDirectory, { recursive: true });
   }
+}
 
-  async #find(): Promise<string> {
-    const userLink = this.node.machine?.userLink;
-    if (userLink) return provideRestic(userLink, this.node.dataDirectory);
-    const found = await findRestic();
-    if ('path' in found) return found.path;
-    const reason = `on node ${this.agent.nodeName}, ${found.reason}`;
-    if (!this.node.machine?.mayInstall) throw new Error(reason);
-    return fetchRestic(new Progress()).then(
-      ({ path }) => path,
-      ({ message }: Error) => Promise.reject(new Error(`${reason} (${message})`)),
-    );
-  }
+function originOf({ machine, dataDirectory }: NodeContext): ResticOrigin {
+  if (!machine?.userLink)
+    return { find: findRestic, fetch: machine?.mayInstall ? () => fetchRestic(new Progress()) : undefined };
+  const own = new ContainerRestic(machine.userLink, dataDirectory);
+  return { find: () => own.find(), fetch: () => own.fetch() };
 }

@@ -4,9 +4,13 @@ import { basename, dirname, join } from 'node:path';
 import { PassThrough, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { RepositoryAccess, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
+import { probeProgram } from '../../../server/dependencies/find-program.js';
+import { describeOutdated, RESTIC_FOR_BACKUPS } from './find-restic.js';
+import { LinkCheck, type ListedEntry } from './link-check.js';
 import { removeUnusedKeys } from './remove-unused-keys.js';
 import { CLUSTER_REPOSITORY } from './repository-access.js';
 import { BACK_UP, explainFailure, parseLine, ResticError } from './restic-error.js';
+import { mayRestore } from './restic-versions.js';
 import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.js';
 import { type TargetKind, validateTarget } from './target.js';
 
@@ -39,6 +43,13 @@ interface Summary {
 /** Snapshots do not depend on the name of the machine. */
 const HOST = 'troupe';
 const RETRY_LOCK = '--retry-lock=1m';
+const PATH_SHOWN_MAX = 200;
+/**
+ * Prepares a directory that has an earlier download. restic leaves existing hard links joined, or corrupts them, if the
+ * snapshot has them as separate files. And if it cannot read a file's data, it still gives the file's mode to whatever
+ * an existing symbolic link of that name points to.
+ */
+const KEEP_ONLY_PLAIN_FILES = '[ ! -d "$0" ] || find "$0/" ! -type d \\( ! -type f -o -links +1 \\) -delete; exec "$@"';
 
 export class Restic {
   readonly #kind: TargetKind;
@@ -123,28 +134,33 @@ export class Restic {
     return parseLine<{ total_uncompressed_size: number }>(lines.at(-1) ?? '').total_uncompressed_size ?? 0;
   }
 
-  /** Makes `directory` equal to the snapshot, or to `ID:/subdirectory`, and verifies it. Writes nothing to the target. */
+  /**
+   * Makes `directory` equal to the snapshot, or to `ID:/subdirectory`, and verifies it. Writes nothing to the target, and
+   * nothing outside `directory`, even if the snapshot is forged.
+   */
   async restore(snapshot: string, directory: string): Promise<void> {
+    await this.#assertMayRestore();
+    // restic compares names exactly, but the file systems of macOS do not.
+    if (process.platform === 'darwin') await this.#assertHarmlessLinks(snapshot, new LinkCheck(true));
     const flags = ['--verify', '--delete', '--sparse', '--no-lock', '--json', `--target=${directory}`];
-    // restic leaves existing hard links joined, or corrupts them, if the snapshot has them as separate files.
-    const prefix = ['sh', '-ec', '[ ! -d "$0" ] || find "$0" ! -type d -links +1 -delete; exec "$@"', directory];
     await this.#run({
       operation: 'restore from',
-      prefix,
+      prefix: ['sh', '-ec', KEEP_ONLY_PLAIN_FILES, directory],
       args: ['restore', ...flags, '--', snapshot],
       usesFiles: true,
     });
   }
 
-  /** Writes a file, or a directory as a tar archive. Does not end `output`. */
+  /** Writes a file, or a directory as a tar archive that no link of its own can redirect. Does not end `output`. */
   async dump(snapshot: string, path: string, output: Writable): Promise<void> {
-    await this.#run({ operation: 'read from', args: ['dump', '--no-lock', '--quiet', '--', snapshot, path], output });
+    await this.#assertHarmlessLinks(snapshot, new LinkCheck(process.platform === 'darwin'));
+    await this.#dump(snapshot, path, output);
   }
 
-  /** Returns a file's text. */
+  /** Returns the text of a file in the cluster's repository. */
   async read(snapshot: string, path: string): Promise<string> {
     const output = new PassThrough();
-    const dumped = this.dump(snapshot, path, output).finally(() => output.end());
+    const dumped = this.#dump(snapshot, path, output).finally(() => output.end());
     return (await Promise.all([text(output), dumped]))[0];
   }
 
@@ -182,6 +198,29 @@ export class Restic {
       operation: 'check',
       args: ['check', '--no-lock', '--quiet', ...(readsData ? ['--read-data'] : [])],
     });
+  }
+
+  async #dump(snapshot: string, path: string, output: Writable): Promise<void> {
+    await this.#run({ operation: 'read from', args: ['dump', '--no-lock', '--quiet', '--', snapshot, path], output });
+  }
+
+  async #assertMayRestore(): Promise<void> {
+    const found = await probeProgram(RESTIC_FOR_BACKUPS, this.options.executable);
+    if ('reason' in found) throw new ResticError('other', found.reason);
+    if (!mayRestore(found.version)) throw new ResticError('other', describeOutdated(found));
+  }
+
+  async #assertHarmlessLinks(snapshot: string, check: LinkCheck): Promise<void> {
+    const onLine = (line: string): void => {
+      // A line that was truncated cannot be parsed, and is refused.
+      const { message_type, name = '', path = '', type = '' } = parseLine<ListedEntry & { message_type: string }>(line);
+      if (message_type === 'snapshot' || check.accepts({ name, path, type })) return;
+      throw new ResticError(
+        'other',
+        `snapshot ${snapshot.slice(0, 8)} is not unpacked, because its entry ${JSON.stringify(path.slice(0, PATH_SHOWN_MAX))} could write through a symbolic link: choose another snapshot, and check the node that made this one`,
+      );
+    };
+    await this.#run({ operation: 'read from', args: ['ls', '--no-lock', '--json', '--', snapshot], onLine });
   }
 
   async #backUp(

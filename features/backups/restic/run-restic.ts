@@ -37,6 +37,8 @@ export interface ResticCommand {
   readonly input?: AsyncIterable<Uint8Array | string>;
   /** Gets the standard output, and is not ended. */
   readonly output?: Writable;
+  /** Gets each line of the standard output, which is then not returned. An error stops the command. */
+  readonly onLine?: (line: string) => void;
   /** A backup succeeds although files were deleted while restic read them. */
   readonly allowsVanishedFiles?: boolean | undefined;
   readonly usesFiles?: boolean;
@@ -97,7 +99,7 @@ class ResticRun {
   async finish(): Promise<string[]> {
     const {
       child,
-      command: { input, output },
+      command: { input, output, onLine = (line: string): void => this.#onOutput(line) },
       options: { signal },
     } = this;
     const stop = (error: Error) => this.#stop(error);
@@ -107,7 +109,7 @@ class ResticRun {
     if (!this.access.target.startsWith('/')) void this.#watchTarget().catch(stop);
     const read = output
       ? pipeline(child.stdout, output, { end: false, ...(signal && { signal }) })
-      : readLines(child.stdout, OUTPUT_CHARACTERS_MAX, (line) => this.#onOutput(line));
+      : readLines(child.stdout, OUTPUT_CHARACTERS_MAX, onLine);
     const readErrors = readLines(child.stderr, ERROR_CHARACTERS_MAX, (line) => this.#onError(line));
     const [code] = await Promise.all([child.exited, read.catch(stop), readErrors.catch(stop)]);
     this.#ended.abort();

@@ -3,6 +3,7 @@ import { PassThrough } from 'node:stream';
 import type { BusStream, StreamFrame } from '../../../bus/stream.js';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import type { DumpCommand } from './dump-command.js';
 
 /**
@@ -10,18 +11,25 @@ import type { DumpCommand } from './dump-command.js';
  * with a random marker, and exits only when the agent has received it.
  */
 const WRAPPER = 'marker=$1; shift; "$@" < /dev/null && printf %s "$marker" && read -r _';
-/** A command that hangs must not hold up the next day's backup. */
+/** A command that hangs must not hold up its namespace's next backup. */
 const TIMEOUT_HOURS = 6;
 const ERROR_CHARACTERS_MAX = 200;
 
-/** The output that `store` gets throws instead of ending, unless it is complete, not empty, and the command succeeded. */
+/**
+ * The output that `store` gets throws instead of ending, unless it is complete, not empty, no larger than `diskBytes`,
+ * and the command succeeded.
+ */
 export async function withDumpOutput<T>(
   { runtime, clock, random }: Pick<AgentView, 'runtime' | 'clock' | 'random'>,
   { pod, containerId, command }: DumpCommand,
+  diskBytes: number,
   store: (output: AsyncIterable<Uint8Array>) => Promise<T>,
 ): Promise<T> {
-  const stream = new DumpStream(random.uuid());
-  const fail = (cause: string) => stream.close(new Error(`the backup command of pod ${pod} ${cause}`));
+  const stream = new DumpStream(random.uuid(), (bytes) => {
+    if (bytes > diskBytes)
+      fail(`wrote more than the ${formatBytes(diskBytes)} of its node's disk: compress or reduce its output`);
+  });
+  const fail = (cause: string): void => stream.close(new Error(`the backup command of pod ${pod} ${cause}`));
   const timer = clock.after(TIMEOUT_HOURS * 3_600_000, () => fail(`did not finish within ${TIMEOUT_HOURS} hours`));
   const wrapped = ['sh', '-c', WRAPPER, 'sh', stream.marker, ...command];
   const exited = runtime.exec(
@@ -61,7 +69,11 @@ class DumpStream implements BusStream {
   #tail = Buffer.alloc(0);
   #release = (): void => {};
 
-  constructor(readonly marker: string) {}
+  constructor(
+    readonly marker: string,
+    /** Gets the size so far, before the output grows to it. */
+    private readonly onGrowth: (bytes: number) => void,
+  ) {}
 
   async write(channel: number, data: Uint8Array): Promise<void> {
     if (channel === streamChannel.stderr)
@@ -72,6 +84,8 @@ class DumpStream implements BusStream {
     const end = at >= 0 ? at : Math.max(0, all.length - this.marker.length);
     this.#tail = all.subarray(end);
     this.bytes += end;
+    this.onGrowth(this.bytes);
+    if (this.output.destroyed) return;
     this.isComplete = at >= 0;
     await new Promise<void>((resolve) => this.output.write(all.subarray(0, end), (this.#release = () => resolve())));
     if (at >= 0) this.frames.push({ channel: streamChannel.stdin, data: Buffer.from('\n') } satisfies StreamFrame);

@@ -1,5 +1,5 @@
 /** The node job `snapshot`: stores each volume in its repository, by its method. */
-import { lstat } from 'node:fs/promises';
+import { lstat, statfs } from 'node:fs/promises';
 import { runShell } from '../../../runtime/programs/root-script.js';
 import type { SnapshotRequest, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import type { JobContext, JobHandler } from '../node/job-context.js';
@@ -81,7 +81,10 @@ class SnapshotJob {
     const { agent } = this.context;
     const restic = await this.context.openRestic(volume.access);
     const store = (output: AsyncIterable<Uint8Array>) => restic.backUpStream('dump', output, this.#optionsFor(volume));
-    this.#results.set(volume, await withDumpOutput(agent, findDumpCommand(agent.pods(), volume), store));
+    // No backup of the volume's files could be larger, and no larger dump could be restored to this node.
+    const { blocks, bsize } = await statfs(this.context.disk().root);
+    const command = findDumpCommand(agent.pods(), volume);
+    this.#results.set(volume, await withDumpOutput(agent, command, blocks * bsize, store));
   }
 
   /** restic would follow a symlink that replaces a directory. If no mount can prevent that, restic reads a copy. */

@@ -1,5 +1,4 @@
 /** The restic tags of the form `key=value` that make a snapshot describe itself. Targets store them: never rename one. Pure. */
-import { createHmac } from 'node:crypto';
 import type { Position } from '../../../schemas/backups/backup-policy.js';
 
 export type Labels = Readonly<Record<string, string | undefined>>;
@@ -16,13 +15,3 @@ export function parsePosition(text = ''): Position | undefined {
   const [, term, sequence] = /^(\d{1,15})\.(\d{1,15})$/.exec(text) ?? [];
   return term === undefined ? undefined : { term: Number(term), sequence: Number(sequence) };
 }
-
-/**
- * A worker can write any label into its volumes' repositories, so a position counts there only with this proof. The
- * space keeps it apart from every password, because no repository has one in its path.
- */
-export const provePosition = (recoveryKey: string, repository: string, position: Position): string =>
-  createHmac('sha256', recoveryKey)
-    .update(`position ${repository} ${formatPosition(position)}`)
-    .digest('hex')
-    .slice(0, 32);

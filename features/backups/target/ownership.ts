@@ -2,7 +2,7 @@
  * Decides whether a cluster owns its target. It does as long as nobody else has written the newest entry. That one rule
  * finds a takeover, a clone of the machine, and a disk that was reverted to an earlier state. Pure.
  */
-import type { TargetHead } from '../../../schemas/backups/backup-policy.js';
+import type { Position, TargetHead } from '../../../schemas/backups/backup-policy.js';
 import { comparePositions, ORIGIN } from '../../../schemas/backups/snapshot-order.js';
 import type { TargetEntry, TargetState } from '../../../schemas/messages/backup-jobs.js';
 
@@ -30,15 +30,20 @@ export function findForeignEntry(
   return comparePositions(newest.position, follows) > 0 ? newest : undefined;
 }
 
-/** Gives a run the next position. An interrupted run keeps the one that it has. */
-export function advanceHead(head: TargetHead | undefined, { targetId, newest }: TargetEnd, tag: string): TargetHead {
+/** The position that `advanceHead` gives next. */
+export function nextPosition(head: TargetHead | undefined, targetId: string): Position {
   const before = headIn(head, targetId);
-  if (before.tags.at(-1) === tag) return before;
+  return { term: before.position.term, sequence: before.position.sequence + 1 };
+}
+
+/** Gives the next position to the start of a run, or to a snapshot of the cluster. */
+export function advanceHead(head: TargetHead | undefined, { targetId, newest }: TargetEnd, tag: string): TargetHead {
+  const others = headIn(head, targetId).tags.filter((one) => one !== tag);
   return {
     targetId,
-    position: { term: before.position.term, sequence: before.position.sequence + 1 },
+    position: nextPosition(head, targetId),
     follows: newest?.position ?? ORIGIN,
-    tags: [...before.tags, tag].slice(-TAGS_MAX),
+    tags: [...others, tag].slice(-TAGS_MAX),
   };
 }
 

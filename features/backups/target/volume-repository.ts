@@ -4,7 +4,8 @@ import { inOrder } from '../../../schemas/backups/snapshot-order.js';
 import { type BackupMethod, backupMethods, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import type { ListedSnapshot } from '../restic/restic.js';
-import { formatLabels, formatPosition, parseLabels, parsePosition, provePosition } from './labels.js';
+import { formatLabels, formatPosition, type Labels, parseLabels, parsePosition } from './labels.js';
+import { proveOrigin, provePosition } from './proofs.js';
 
 export interface VolumeRepository {
   readonly recoveryKey: string;
@@ -20,19 +21,24 @@ export interface SnapshotOrigin {
   readonly claimUid: string;
 }
 
-export const volumeLabels = (recoveryKey: string, repository: string, origin: SnapshotOrigin): string[] =>
-  formatLabels({
-    ...origin,
-    position: formatPosition(origin.position),
-    proof: provePosition(recoveryKey, repository, origin.position),
-  });
+export function volumeLabels(recoveryKey: string, repository: string, origin: SnapshotOrigin): string[] {
+  const labels = { ...origin, position: formatPosition(origin.position) };
+  return formatLabels({ ...labels, proof: proveOrigin(recoveryKey, repository, labels) });
+}
+
+/** A worker can reuse a proof of release 0.3.0 with other labels, but only at a position that precedes all later ones. */
+function hasProof(labels: Labels, { recoveryKey, repository }: VolumeRepository): boolean {
+  const { position = '', proof } = labels;
+  if (proof === proveOrigin(recoveryKey, repository, labels)) return true;
+  return proof === provePosition(recoveryKey, repository, position);
+}
 
 /** A snapshot without a proven position, such as one of release 0.2.0, has no position and the weakest method. */
 export function describeSnapshot(listed: ListedSnapshot, place: VolumeRepository): VolumeSnapshot {
-  const { recoveryKey, targetId, repository } = place;
+  const { targetId, repository } = place;
   const labels = parseLabels(listed.tags);
   const position = parsePosition(labels['position']);
-  const isProven = position !== undefined && labels['proof'] === provePosition(recoveryKey, repository, position);
+  const isProven = position !== undefined && hasProof(labels, place);
   const { method, time = listed.time, node = '', claimUid } = isProven ? labels : {};
   const isDump = listed.paths[0] === '/dump';
   return {

@@ -7,11 +7,13 @@ import type { ContainerNodeContext } from '../../feature.js';
 import { clusterJobs } from '../node/cluster-jobs.js';
 import type { JobHandler } from '../node/job-context.js';
 import { type JobControl, JobTable } from '../node/job-table.js';
+import { ResticSupply } from '../node/restic-supply.js';
 import { findRestic, resticMirror } from '../restic/find-restic.js';
 import { removeUnusedKeys } from '../restic/remove-unused-keys.js';
 import { assertMounted, Restic } from '../restic/restic.js';
+import { mayRestore } from '../restic/restic-versions.js';
 import { Baselines } from '../snapshot/baselines.js';
-import type { ResticSource, TargetAddress } from '../container/messages.js';
+import type { ResticRequest, ResticSource, TargetAddress } from '../container/messages.js';
 import { openTargetStream } from './open-target-stream.js';
 
 /** A message of the link has at most 64 MiB. */
@@ -32,10 +34,10 @@ export class UserSide {
     await removeUnusedKeys({ ...address, password: '' });
   }
 
-  async getRestic(): Promise<ResticSource> {
+  async getRestic({ mustRestore }: ResticRequest): Promise<ResticSource> {
     const found = await findRestic();
-    const mayRun =
-      process.platform === 'linux' && 'path' in found && (await stat(found.path)).size < EXECUTABLE_BYTES_MAX;
+    const isWanted = 'path' in found && (!mustRestore || mayRestore(found.version));
+    const mayRun = process.platform === 'linux' && isWanted && (await stat(found.path)).size < EXECUTABLE_BYTES_MAX;
     return { executable: mayRun ? await readFile(found.path) : undefined, mirror: resticMirror() };
   }
 
@@ -46,6 +48,7 @@ export class UserSide {
 
   #run({ kind, request }: BackupJob, control: JobControl): Promise<JobResult<JobKind>> {
     const { nodeName, clock, random, logger, dataDirectory } = this.context;
+    const supply = new ResticSupply({ find: findRestic }, clock);
     return (clusterJobs[kind as keyof ClusterJobs] as JobHandler<JobKind>)(request, {
       ...control,
       // These jobs use nothing else of an agent.
@@ -56,10 +59,9 @@ export class UserSide {
         throw new Error(`the volumes of node ${nodeName} are in its container`);
       },
       async openRestic(access, options) {
-        const found = await findRestic();
-        if ('reason' in found) throw new Error(found.reason);
-        return new Restic(access, { executable: found.path, clock, ...control, ...options });
+        return new Restic(access, { executable: await supply.provide(false), clock, ...control, ...options });
       },
+      hasOutdatedRestic: () => supply.isOutdated,
     });
   }
 }

@@ -28,7 +28,26 @@ const takenOverFinding = (object: KubeObject, { time, message }: { time: string;
   command: 'troupe backup list --all',
 });
 
-export function findInBackupPolicy(object: KubeObject): Finding[] {
+export const findInBackupPolicy = (object: KubeObject): Finding[] => [
+  ...findInResults(object),
+  ...findOutdatedRestic(object),
+];
+
+function findOutdatedRestic(object: KubeObject): Finding[] {
+  const nodes = (object as BackupPolicy).status?.outdatedResticNodes ?? [];
+  if (nodes.length === 0) return [];
+  return [
+    {
+      reason: 'ResticOutdated',
+      sinceMs: timeOr(object),
+      cause: `Backups continue, but restores and moves need restic 0.20 or later, which ${nodes.join(', ')} lacked in the last backup.`,
+      advice: 'Run `troupe backup fetch-restic` on each of these nodes, and then start a backup.',
+      command: 'troupe backup now',
+    },
+  ];
+}
+
+function findInResults(object: KubeObject): Finding[] {
   const policy = object as BackupPolicy;
   const { lastSuccessTime, failure, takenOver } = policy.status ?? {};
   if (takenOver) return [takenOverFinding(object, takenOver)];

@@ -87,15 +87,16 @@ export const applicationChecks: readonly Check[] = [
   {
     name: 'backup-targets',
     about:
-      'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also an agent without root, and backups that skip unchanged files',
+      'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also forged snapshots, an agent without root, and backups that skip unchanged files',
     run: tests(
       '--timeout=10m',
       'test/checks/applications/backups/targets.test.ts',
+      'test/checks/applications/backups/forged-snapshots.test.ts',
       'test/checks/applications/backups/without-root.test.ts',
       'test/checks/applications/backups/incremental.test.ts',
     ),
     env: { TROUPE_TEST_BACKUPS: '1' },
-    programs: ['restic', 'weed', 'sshd'],
+    programs: ['restic', 'old-restic', 'weed', 'sshd'],
     needs: ['root', 'Debian', 'micromamba'],
     partsNeed: ['Docker'],
     covers: ['features/backups/node', 'features/backups/restic', 'features/backups/snapshot'],

@@ -23,7 +23,7 @@ export interface Check extends Form {
   /** Without one of these, a part of the check does not run. */
   readonly partsNeed?: readonly Need[];
   /** Fetched first, and added to the PATH. The test runner fetches its own. */
-  readonly programs?: readonly Program[];
+  readonly programs?: readonly (Program | 'restic')[];
   /** A directory that the user fills. It is the argument, and must exist, unless the form or the user gives another. */
   readonly input?: string;
   /** The files and directories whose change makes `--changed` select the check, besides the check's own. */

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { Progress } from '../../../server/process/progress.js';
 import { providePrograms } from '../../../tools/test-runner/test-programs.js';
+import { provideRestic } from '../../harness/programs/backup-programs.js';
 import { root } from '../../harness/source-rules.js';
 import { findLacking } from './needs.js';
 import { parseSkip } from './parts.js';
@@ -63,8 +64,12 @@ async function tryLock(directory: string): Promise<DirectoryLock | undefined> {
 async function judge(plan: Plan, options: RunOptions): Promise<Verdict> {
   const lacking = await findUnmetNeeds(plan);
   if (lacking.length > 0) return { outcome: 'not run', reasons: [`lacks ${lacking.join(', ')}`] };
-  const { missing, binaries, environment } = await providePrograms(plan.programs ?? [], new Progress());
+  const { programs = [] } = plan;
+  const others = programs.filter((name) => name !== 'restic');
+  const { missing, binaries, environment } = await providePrograms(others, new Progress());
   if (missing.length > 0) return { outcome: 'not run', reasons: missing };
+  // Only the harness can build Go programs.
+  if (programs.includes('restic')) binaries.unshift(await provideRestic());
   const directories = binaries.flatMap((binary) => (path.isAbsolute(binary) ? path.dirname(binary) : []));
   const env = { ...plan.env, ...environment, PATH: [plan.env['PATH'], ...directories].join(path.delimiter) };
   const log = fileOf(options.directory, plan, 'log');

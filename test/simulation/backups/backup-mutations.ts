@@ -8,6 +8,8 @@ const [PHASES, STEPS, PLAN] = ['controller/transfer-phases', 'node/transfer-step
 
 const [OWNER, RETENTION, RUNNER] = ['target/ownership', 'controller/retention', 'controller/backup-runner'];
 
+const QUEUE = 'controller/job-queue';
+
 const simulated: readonly Rule[] = [
   ['a transfer does not wait for the writers', PHASES, 'holds.every(', 'holds.some('],
   ["a move's last upload trusts timestamps", PHASES, 'readsAll: isLast', 'readsAll: false'],
@@ -39,6 +41,10 @@ const simulated: readonly Rule[] = [
   ['two runs share a position', OWNER, 'before.position.sequence + 1', 'before.position.sequence'],
   ['a cluster takes its own snapshot for a takeover', OWNER, 'tags.includes(newest.tag)', 'false'],
   ['a replaced cluster goes on', OWNER, 'comparePositions(newest.position, follows) > 0', 'false'],
+  ['a slow job keeps its place to itself', QUEUE, 'holder.isSlow = true', 'holder.isSlow = false'],
+  ['one namespace or node can hold all places', QUEUE, 'isHeldByOther(running, waiter)', 'false'],
+  ["the cluster's snapshot waits for every claim", RUNNER, 'await this.#saveInterim(claims, cluster);', ''],
+  ['the next run waits for a slow one', 'controller/backup-queue', 'hasLasted(run, patienceMs, nowMs)', 'false'],
 ];
 
 const tested: readonly Rule[] = [
@@ -83,6 +89,25 @@ const ofHistory: readonly Rule[] = [
   ['the last snapshot of a namespace expires', 'controller/cluster-snapshots', 'lost.length === 0', 'true'],
 ];
 
+const ofQueues: readonly Rule[] = [
+  ['a run that gave way is complete', RUNNER, '?? this.#omission', ''],
+  ['runs pile up behind a slow claim', 'controller/shared-turns', 'this.#clusterRuns.pop()();', ''],
+  ['an interim snapshot displaces a complete one', RETENTION, '= withoutReplaced(snapshots)', '= snapshots'],
+  [
+    "a slow snapshot has the position of its run's start",
+    RUNNER,
+    '{ ...snapshot, position: this.#nextPosition() }',
+    '{ ...snapshot, position: { term: 0, sequence: 1 } }',
+  ],
+  ['a slow removal locks the whole target', 'node/job-table', 'lockOf(repository))', 'lockOf(CLUSTER_REPOSITORY))'],
+  [
+    'any node can pose as the control plane',
+    'controller/control-nodes',
+    'found?.proof !== proveControlNode(key, node, challenge)',
+    'false',
+  ],
+];
+
 const toMutation = ([name, module, find, replace]: Rule): Mutation => ({
   name: `backups: ${name}`,
   module: `features/backups/${module}.js`,
@@ -94,4 +119,5 @@ export const backupMutations: readonly Mutation[] = simulated.map(toMutation);
 export const testedBackupMutations: readonly TestedMutation[] = [
   ...tested.map((rule) => ({ ...toMutation(rule), test: 'simulation/backup-stories' })),
   ...ofHistory.map((rule) => ({ ...toMutation(rule), test: 'simulation/backup-history' })),
+  ...ofQueues.map((rule) => ({ ...toMutation(rule), test: 'simulation/backup-queues' })),
 ];

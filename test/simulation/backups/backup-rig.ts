@@ -3,12 +3,12 @@
 import '../../../features/backups/controller/watch-backups.js';
 import { backupDefinitions } from '../../../schemas/backups/backup-definitions.js';
 import { BACKUP_API_VERSION, BACKUP_GROUP } from '../../../schemas/backups/backup-policy.js';
-import { hasEnded } from '../../../schemas/backups/backup.js';
+import { BACKUP_TYPE, type Backup, hasEnded } from '../../../schemas/backups/backup.js';
 import { DIRECTORY_NODES } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ApiClient } from '../api-client.js';
 import type { Cluster } from '../cluster.js';
-import { SimBackupNodes } from './sim-backup-nodes.js';
+import { RECOVERY_KEY, SimBackupNodes } from './sim-backup-nodes.js';
 
 export const API = `/apis/${BACKUP_API_VERSION}`;
 export const CORE = '/api/v1/namespaces/default';
@@ -52,7 +52,7 @@ export class BackupRig {
     await this.until('the database runs', () => this.all('pods').some(({ status }) => status.phase === 'Running'));
     await this.write('POST', '/api/v1/namespaces/kube-system/secrets', {
       metadata: { name: 'troupe-backup' },
-      stringData: { 'recovery-key': 'the key' },
+      stringData: { 'recovery-key': RECOVERY_KEY },
     });
     await this.write('POST', `${API}/backuppolicies`, {
       apiVersion: BACKUP_API_VERSION,
@@ -71,13 +71,14 @@ export class BackupRig {
     this.nodes.takeover = { position: { term: 1, sequence: 0 }, tag: 'takeover', installation: 'second', time: 'noon' };
   }
 
-  createClaim(name: string, more = {}): Promise<void> {
+  createClaim(name: string, more = {}, namespace = 'default'): Promise<void> {
     const spec = {
       storageClassName: 'standard',
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: '1Mi' } },
     };
-    return this.write('POST', `${CORE}/persistentvolumeclaims`, { metadata: { name }, spec: { ...spec, ...more } });
+    const path = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
+    return this.write('POST', path, { metadata: { name }, spec: { ...spec, ...more } });
   }
 
   /** Creates a BackupRun or a VolumeTransfer. `ended` returns its last status, or undefined if it was deleted. */
@@ -107,10 +108,10 @@ export class BackupRig {
     }
   }
 
-  async until(promise: string, holds: () => unknown): Promise<void> {
+  async until(promise: string, holds: () => unknown, patienceMs = PATIENCE_MS): Promise<void> {
     const { world } = this.cluster;
     for (const startMs = world.elapsedMs; !holds(); await this.client.sleep(200))
-      if (world.elapsedMs - startMs > PATIENCE_MS) {
+      if (world.elapsedMs - startMs > patienceMs) {
         const requests = ['backupruns', 'volumetransfers'].flatMap((plural) => this.all(`${plural}.${BACKUP_GROUP}`));
         world.broken(promise, requests.map(({ status }) => `${status?.phase}: ${status?.message}`).join('; '));
       }
@@ -121,6 +122,7 @@ export class BackupRig {
   readonly get = (type: string, key: string): KubeObject | undefined =>
     this.cluster.auditor.history.current(type).get(key)?.object;
   readonly own = (plural: string, key: string) => this.get(`${plural}.${BACKUP_GROUP}`, key);
+  readonly runs = (): Backup[] => this.all(BACKUP_TYPE) as Backup[];
   readonly recordOf = (claim: string) => this.own('volumebackups', `default/${claim}`)?.['status'];
   readonly volumeOf = (claim: string): string =>
     this.get('persistentvolumeclaims', `default/${claim}`)?.['spec'].volumeName;

@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster.js';
 import { runStory } from '../run-story.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { BackupRig, CLAIMS } from './backup-rig.js';
+import { checkRestorable, checkSlowParty } from './slow-party.js';
 import { VolumeAudit } from './volume-audit.js';
 
 const ROUNDS = 8;
@@ -41,6 +42,7 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
     count(`${action} ${phase}`);
     checkCatalogs(rig, action === 'backup' && phase === 'Complete' ? request.read()!.metadata.uid : undefined);
     await rival?.ended();
+    checkRestorable(rig);
     await databaseWrites();
   }
   [rig.nodes.roughness, cluster.faults.isStorm] = [0, false];
@@ -56,6 +58,7 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
     [...entries.keys()].filter((name) => name !== '.ended-transfers'),
   );
   if (left.length !== CLAIMS.length) world.broken('a transfer leaves nothing behind', left.join());
+  await checkSlowParty(rig, random.pick(['namespace', 'node'] as const));
   checkOrder(rig);
   await checkTakeover(rig, random.between(0, 20_000));
 }

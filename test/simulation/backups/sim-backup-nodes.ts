@@ -1,6 +1,7 @@
 /** Nodes with the real job table and transfer steps, on modelled disks and with a modelled restic. */
 import { JobTable } from '../../../features/backups/node/job-table.js';
 import { TransferSteps } from '../../../features/backups/node/transfer-steps.js';
+import { proveControlNode } from '../../../features/backups/target/proofs.js';
 import {
   findLostNamespaces,
   restorableUids,
@@ -8,7 +9,9 @@ import {
 } from '../../../features/backups/target/snapshot-index.js';
 import type { AgentBackups, AgentView } from '../../../node-agent/node/agent-features.js';
 import { sleep } from '../../../runtime/process/clock.js';
+import type { SnapshotTag } from '../../../schemas/backups/backup-policy.js';
 import { inOrder, shortId } from '../../../schemas/backups/snapshot-order.js';
+import { VOLUME_BACKUP_TYPE } from '../../../schemas/backups/volume-backup.js';
 import type { BackupJob, JobKind, JobRequest, JobResult, TargetEntry } from '../../../schemas/messages/backup-jobs.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { Cluster } from '../cluster.js';
@@ -22,7 +25,13 @@ interface Stored {
   value: number;
   entry?: TargetEntry;
   index?: SnapshotIndex;
+  /** In a snapshot of the cluster: the ID that each VolumeBackup lists last. */
+  lastSnapshots?: Record<string, string>;
 }
+
+export const RECOVERY_KEY = 'the key';
+
+type Hangs = (node: string, job: { kind: 'snapshot' | 'forget'; repository: string }) => boolean;
 
 export class SimBackupNodes {
   readonly disks = new Map<string, SimVolumeDisk>();
@@ -34,6 +43,16 @@ export class SimBackupNodes {
   installation = 'first';
   /** Scales the chance of each fault. */
   roughness = 0;
+  /** A job makes no progress while this holds for it. */
+  hangs: Hangs | undefined;
+  /** The number of such jobs. */
+  hanging = 0;
+  /** Makes the snapshots fail that do not hang. */
+  lacksRoom: (() => boolean) | undefined;
+  /** The nodes whose restic is too old for restores. */
+  readonly outdated = new Set<string>();
+  /** It answers like a control-plane node, but lacks the recovery key. */
+  impostor: string | undefined;
   readonly #tables = new Map<string, JobTable>();
   readonly #random: SeededRandom;
   #lastId = 0;
@@ -85,16 +104,27 @@ export class SimBackupNodes {
       if (this.#occurs('target failure', 0.03)) throw new Error('the target is unreachable');
       return null;
     };
+    const hang = async (job: Parameters<Hangs>[1], signal: AbortSignal): Promise<void> => {
+      this.hanging++;
+      try {
+        while (this.hangs?.(nodeName, job)) await sleep(clock, 1_000, signal);
+      } finally {
+        this.hanging--;
+      }
+    };
     const store = (repository: string, tag: string, value: number, more = {}) => {
       const id = String(++this.#lastId)
         .padStart(8, '0')
         .padEnd(64, '0');
       this.bucket.set(id, { repository, tag, value, ...more });
-      return { id, bytes: 1 };
+      return { id, bytes: 1, hasOutdatedRestic: this.outdated.has(nodeName) };
     };
     return {
       inspectHostPaths: async ({ paths }) => paths.map(() => ({ kind: 'missing' })),
-      identify: async () => ({ installation: this.installation, readsOrder: true }),
+      identify: async ({ challenge = '' }) => {
+        const proof = proveControlNode(nodeName === this.impostor ? 'a guess' : RECOVERY_KEY, nodeName, challenge);
+        return { installation: this.installation, readsOrder: true, proof };
+      },
       inspectTarget: async (_, signal) => {
         await transmit(signal);
         const own = [...this.bucket].filter(([, { repository }]) => repository === 'cluster');
@@ -103,22 +133,27 @@ export class SimBackupNodes {
       },
       checkTarget: (_, signal) => transmit(signal),
       saveCluster: async ({ tag, time, position, missed = [] }, signal) => {
-        const index = this.#indexNamespaces();
+        const [index, lastSnapshots] = [this.#indexNamespaces(), this.#readLastSnapshots()];
         await transmit(signal);
         const entry = { tag, time, position, installation: this.installation };
         const present = missed.filter((uid) => restorableUids(index).has(uid));
-        return { ...store('cluster', tag, 0, { entry, index }), present };
+        return { ...store('cluster', tag, 0, { entry, index, lastSnapshots }), present };
       },
       findLostNamespaces: async ({ id, time, nextId }, signal) => {
         await transmit(signal);
         return findLostNamespaces(this.bucket.get(id)!.index!, time, this.bucket.get(nextId)!.index!);
       },
       forget: async ({ snapshots }, signal) => {
+        const [{ repository: first }] = snapshots as [SnapshotTag];
+        // A worker can make only its own repositories slow.
+        if (first !== 'cluster') await hang({ kind: 'forget', repository: first }, signal);
         for (const [id, { repository, tag }] of this.bucket)
           if (snapshots.some((one) => one.repository === repository && one.tag === tag)) this.bucket.delete(id);
         return transmit(signal);
       },
       snapshot: async ({ volumes, tag, readsAll }, signal) => {
+        await hang({ kind: 'snapshot', repository: volumes[0]!.access.repository }, signal);
+        if (this.lacksRoom?.()) throw new Error('the disk is full');
         // A live copy that trusts timestamps is torn.
         const values = volumes.map(({ volume, method }) =>
           method === 'Live' && !readsAll ? -1 : (entries.get(volume) as Content).value,
@@ -146,6 +181,12 @@ export class SimBackupNodes {
       return { name, uid, created, isRestorable: !deletionTimestamp };
     });
     return { namespaces: details.map(({ name }) => name), unlisted: [], details };
+  }
+
+  #readLastSnapshots(): Record<string, string> {
+    const records = [...this.cluster.auditor.history.current(VOLUME_BACKUP_TYPE)];
+    const ids = records.map(([key, { object }]) => [key, object?.['status']?.snapshots?.at(-1)?.id]);
+    return Object.fromEntries(ids.filter(([, id]) => id !== undefined));
   }
 
   #maybeCrash(node: string): void {

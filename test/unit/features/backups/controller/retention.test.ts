@@ -1,5 +1,5 @@
 import test from 'ava';
-import { planNextRun } from '../../../../../features/backups/controller/backup-queue.js';
+import { planNextRun } from '../../../../../features/backups/controller/backup-schedule.js';
 import { retainClaim, withSnapshot } from '../../../../../features/backups/controller/retention.js';
 import type { BackupPolicy, Catalog, Retention } from '../../../../../schemas/backups/backup-policy.js';
 import { describeRetention, holdRetention } from '../../../../../schemas/backups/held-retention.js';

@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { fetchRestic, RESTIC } from '../../../../../features/backups/restic/find-restic.js';
+import { fetchRestic, RESTIC, RESTIC_FOR_BACKUPS } from '../../../../../features/backups/restic/find-restic.js';
 import { Restic } from '../../../../../features/backups/restic/restic.js';
 import { locationOf, validateTarget } from '../../../../../features/backups/restic/target.js';
 import { onPath } from '../../../../../server/dependencies/inspect-dependency.js';
@@ -131,19 +131,38 @@ onLinux('restic dies with its parent', async (t) => {
   await until(async () => !existsSync(file), Boolean);
 });
 
-test('restic 0.17 and later are accepted', (t) => {
+test('restic 0.17 and later may back up, and 0.20 and later may restore', (t) => {
+  const versions = ['0.9.6', '0.16.5', '0.17.0', '0.19.1', '0.20.0', '1.0.0'];
   t.deepEqual(
-    ['0.9.6', '0.16.5', '0.17.0', '1.0.0'].filter((version) => RESTIC.accepts(version)),
-    ['0.17.0', '1.0.0'],
+    versions.filter((version) => RESTIC_FOR_BACKUPS.accepts(version)),
+    versions.slice(2),
   );
+  t.deepEqual(
+    versions.filter((version) => RESTIC.accepts(version)),
+    ['0.20.0', '1.0.0'],
+  );
+});
+
+test('a restore never starts an older restic, or one whose version is unknown', async (t) => {
+  for (const [printed, message] of [
+    [
+      'restic 0.19.1',
+      /^\S+ is restic 0\.19\.1, .*: run `.*backup fetch-restic`, or put restic 0\.20 or later on the PATH$/,
+    ],
+    ['something else', /is not restic/],
+  ] as const) {
+    const { restic, executable } = aScript(t, `echo "$@" >> "$0.log"; echo ${printed}`);
+    await t.throwsAsync(restic.restore('abc', aDirectory(t)), { message });
+    t.is(readFileSync(`${executable}.log`, 'utf8'), 'version\n');
+  }
 });
 
 skipIf(onPath('busybox') ? undefined : 'needs BusyBox')(
   'a download is installed only with the pinned checksum',
   async (t) => {
-    const archive = execFileSync('busybox', ['bzip2'], { input: '#!/bin/sh\necho restic 0.18.1\n' });
+    const archive = execFileSync('busybox', ['bzip2'], { input: '#!/bin/sh\necho restic 0.20.0\n' });
     const server = createServer(({ url = '' }, response) =>
-      response.end(/^\/restic_0\.18\.1_\w+\.bz2$/.test(url) ? archive : ''),
+      response.end(/^\/restic_0\.20\.0_\w+\.bz2$/.test(url) ? archive : ''),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.teardown(() => void server.close());
@@ -156,7 +175,7 @@ skipIf(onPath('busybox') ? undefined : 'needs BusyBox')(
     t.false(existsSync(path));
     t.deepEqual(await fetchRestic(new Progress(), env, createHash('sha256').update(archive).digest('hex')), {
       path,
-      version: '0.18.1',
+      version: '0.20.0',
     });
   },
 );

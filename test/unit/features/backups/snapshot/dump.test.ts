@@ -8,6 +8,7 @@ import { BACKUP_COMMAND, BACKUP_CONTAINER } from '../../../../../schemas/backups
 import { streamChannel } from '../../../../../schemas/messages/node-link.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
+const DISK_BYTES = 300_000;
 const random = { next: () => 0, uuid: () => '<end>', bytes: () => new Uint8Array() };
 
 /** Without an exit code, the command hangs. */
@@ -20,6 +21,7 @@ function dump(chunks: readonly string[], code: number | undefined, clock = new M
   return withDumpOutput(
     { runtime: { exec } as ContainerRuntime, clock, random },
     { pod: 'shop/db', containerId: '1', command: ['dump'] },
+    DISK_BYTES,
     text,
   );
 }
@@ -35,6 +37,12 @@ test('the output of a failed, empty or truncated dump never ends', async (t) => 
   });
   await t.throwsAsync(dump(['<end>'], 0), { message: /wrote nothing/ });
   await t.throwsAsync(dump(['some rows'], 0), { message: /before the end of the output/ });
+});
+
+test("a dump that outgrows its node's disk is stopped", async (t) => {
+  t.is((await dump(['x'.repeat(DISK_BYTES), '<end>'], 0)).length, DISK_BYTES);
+  await t.throwsAsync(dump(['x'.repeat(DISK_BYTES), 'and more rows'], undefined), { message: /wrote more than the/ });
+  await t.throwsAsync(dump(['x'.repeat(DISK_BYTES), 'y<end>'], 0), { message: /wrote more than the/ });
 });
 
 test('a dump that hangs fails', async (t) => {

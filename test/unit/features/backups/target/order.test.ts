@@ -96,6 +96,42 @@ test("a worker can neither raise a snapshot's position nor reuse one from anothe
   t.is(all.filter(({ position }) => position).length, 1);
 });
 
+test('a worker cannot reuse a position with another time, method, node or claim', (t) => {
+  const place = { recoveryKey: 'key', targetId: 't', repository: 'volumes/shop/db/1' };
+  const origin = {
+    position: { term: 0, sequence: 2 },
+    time: year(2025),
+    method: 'Live' as const,
+    node: 'm2',
+    claimUid: 'uid',
+  };
+  const labels = volumeLabels('key', place.repository, origin);
+  t.like(describeSnapshot(listed('true', year(2001), labels), place), origin);
+  for (const forged of [`time=${year(2020)}`, 'method=Pause', 'node=m1', 'claimUid=other']) {
+    const unproven = { position: undefined, time: year(2001), method: 'Live', node: '', claimUid: undefined };
+    t.like(describeSnapshot(listed('forged', year(2001), [...labels, forged]), place), unproven, forged);
+  }
+});
+
+test('a snapshot of release 0.3.0 keeps its position and its labels', (t) => {
+  const place = { recoveryKey: 'key', targetId: 't', repository: 'volumes/shop/db/1' };
+  const labels = [
+    'position=0.2',
+    `time=${year(2025)}`,
+    'method=Pause',
+    'node=m2',
+    'claimUid=uid',
+    'proof=db3c96b0124b34882847af23d6771781',
+  ];
+  t.like(describeSnapshot(listed('released', year(2001), labels), place), {
+    position: { term: 0, sequence: 2 },
+    time: year(2025),
+    method: 'Pause',
+    node: 'm2',
+    claimUid: 'uid',
+  });
+});
+
 test('a namespace is lost if it was deleted, emptied or created again, also after a snapshot of release 0.2.0', (t) => {
   const namespace = (name: string, more = {}) => ({
     name,

@@ -50,6 +50,11 @@ test("promise 4: a failed backup is a problem, also for the users of the claim's
   t.deepEqual(await problemsAfter(0, claim('Failed')), []);
 });
 
+test('a restic that cannot restore is a problem, although backups succeed', async (t) => {
+  const status = { lastSuccessTime: START, outdatedResticNodes: ['m2'] };
+  t.deepEqual(await problemsAfter(0, policy(status)), ['ResticOutdated default']);
+});
+
 test('promise 4: a backup becomes overdue without a controller, and while backups are suspended', async (t) => {
   for (const suspend of [false, true]) {
     const objects = { ...policy({ lastSuccessTime: START }, { suspend }), ...claim('BackedUp') };
