@@ -21,6 +21,9 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
   await rig.start(random.pick(['Deployment', 'StatefulSet'] as const));
   const audit = new VolumeAudit(rig);
   const begin = (action: (typeof ACTIONS)[number]) => {
+    // Runs of these two kinds do not wait for each other.
+    if (action === 'backup' && random.chance(0.5))
+      return rig.request('BackupRun', { allNamespaces: true }, 'kube-system');
     if (action === 'backup') return rig.request('BackupRun', {});
     const node = action === 'restore' ? undefined : random.pick(rig.otherNodes());
     const claims = (action === 'move' ? ['data'] : CLAIMS).map((name) => ({ name }));
@@ -36,7 +39,7 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
     const action = random.pick([...ACTIONS, 'move'] as const);
     const request = await begin(action);
     await rig.client.sleep(random.between(1, 20_000));
-    const rival = random.chance(0.3) ? await begin(random.pick(ACTIONS)) : undefined;
+    const rival = random.chance(0.3) ? await begin(random.pick([...ACTIONS, action])) : undefined;
     if (random.chance(0.2)) await request.cancel();
     const phase = (await request.ended())?.phase ?? 'Cancelled';
     count(`${action} ${phase}`);

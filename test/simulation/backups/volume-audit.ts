@@ -29,6 +29,7 @@ export class VolumeAudit {
         for (const { state, pod } of (await runtime.list()).containers)
           for (const [volume, content] of (state === 'running' && nodes.disks.get(node)!.mounts.get(pod.uid)) || []) {
             const expected = this.#expected.get(volume);
+            if (expected === undefined) continue; // Another team's.
             if (content.value !== expected)
               cluster.world.broken(
                 'a pod finds the last write, or a whole restore',
