@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster.js';
 import { runStory } from '../run-story.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { BackupRig, CLAIMS } from './backup-rig.js';
+import { checkRestorable, checkSlowParty } from './slow-party.js';
 import { VolumeAudit } from './volume-audit.js';
 
 const ROUNDS = 8;
@@ -20,6 +21,9 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
   await rig.start(random.pick(['Deployment', 'StatefulSet'] as const));
   const audit = new VolumeAudit(rig);
   const begin = (action: (typeof ACTIONS)[number]) => {
+    // Runs of these two kinds do not wait for each other.
+    if (action === 'backup' && random.chance(0.5))
+      return rig.request('BackupRun', { allNamespaces: true }, 'kube-system');
     if (action === 'backup') return rig.request('BackupRun', {});
     const node = action === 'restore' ? undefined : random.pick(rig.otherNodes());
     const claims = (action === 'move' ? ['data'] : CLAIMS).map((name) => ({ name }));
@@ -35,12 +39,13 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
     const action = random.pick([...ACTIONS, 'move'] as const);
     const request = await begin(action);
     await rig.client.sleep(random.between(1, 20_000));
-    const rival = random.chance(0.3) ? await begin(random.pick(ACTIONS)) : undefined;
+    const rival = random.chance(0.3) ? await begin(random.pick([...ACTIONS, action])) : undefined;
     if (random.chance(0.2)) await request.cancel();
     const phase = (await request.ended())?.phase ?? 'Cancelled';
     count(`${action} ${phase}`);
     checkCatalogs(rig, action === 'backup' && phase === 'Complete' ? request.read()!.metadata.uid : undefined);
     await rival?.ended();
+    checkRestorable(rig);
     await databaseWrites();
   }
   [rig.nodes.roughness, cluster.faults.isStorm] = [0, false];
@@ -56,6 +61,7 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
     [...entries.keys()].filter((name) => name !== '.ended-transfers'),
   );
   if (left.length !== CLAIMS.length) world.broken('a transfer leaves nothing behind', left.join());
+  await checkSlowParty(rig, random.pick(['namespace', 'node'] as const));
   checkOrder(rig);
   await checkTakeover(rig, random.between(0, 20_000));
 }
