@@ -4,6 +4,7 @@
  */
 import { accessSync, constants, existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { isTrustedUser } from '../../client/trusted-directory.js';
 import {
   historyDirectory,
   logArchiveDirectory,
@@ -112,7 +113,7 @@ function assertNotPlanted(directory: string): void {
   const resolved = path.resolve(directory);
   const isOpenToAll = (statSync(path.dirname(resolved)).mode & constants.S_IWOTH) !== 0;
   const { uid } = lstatSync(resolved);
-  if (!isOpenToAll || [0, process.geteuid?.() ?? uid, Number(process.env['SUDO_UID'])].includes(uid)) return;
+  if (!isOpenToAll || isTrustedUser(uid)) return;
   throw new Error(
     `data directory ${displayPath(directory)} belongs to the user with ID ${uid}, in a place where anyone can create it: run as its owner, or choose another directory with --data`,
   );

@@ -90,6 +90,11 @@ const withJobUid = ({ metadata, ...rest }: Manifest, uid: string): Manifest => (
   metadata: { ...metadata, annotations: { ...metadata.annotations, [HUB_JOB_ANNOTATION]: uid } },
 });
 
+/** The hub's namespaces take turns, so that a member's slow webhook for one of them holds up no other. */
+function namespaceUidOf(work: AcceptedWork | undefined): string {
+  return work?.text === undefined ? '' : ((JSON.parse(work.text) as WorkItem).namespaceUid ?? '');
+}
+
 export class WorkApplier {
   readonly #states = new Map<string, WorkState>();
   readonly #unvisited: Set<string>;
@@ -102,7 +107,9 @@ export class WorkApplier {
     saved: readonly SavedWork[],
     private readonly deps: WorkApplierDependencies,
   ) {
-    this.#queue = new WorkQueue(deps.clock, deps.turn, CONCURRENCY, (name) => this.#run(name));
+    const run = (name: string): Promise<void> => this.#run(name);
+    const groupOf = (name: string): string => namespaceUidOf(deps.accepted(name));
+    this.#queue = new WorkQueue(deps.clock, deps.turn, CONCURRENCY, run, undefined, groupOf);
     this.#watches = new ObjectWatches(deps.api, deps.signal, (name, object) => this.#handleObject(name, object));
     this.#origins = new NamespaceOrigins(deps);
     this.#restrictions = new NamespaceRestrictions(deps.api);
