@@ -21,7 +21,7 @@ const TYPING_PAUSE_MS = 200;
 
 const COLUMNS: readonly Column<ActorRow>[] = [
   { header: 'Actor', cell: (actor) => <Address actor={actor} /> },
-  { header: 'Host', cell: ({ host }) => host, wide: true },
+  { header: 'Host', width: 90, cell: ({ host }) => host, wide: true },
   {
     header: 'State',
     cell: (actor) => <State actor={actor} />,

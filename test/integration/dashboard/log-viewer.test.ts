@@ -28,6 +28,8 @@ on('older lines appear above the line that the reader was at', async (t, cluster
   const [box, line] = await Promise.all([log.boundingBox(), log.getByText('line 501.').boundingBox()]);
   t.true(line!.y > box!.y && line!.y < box!.y + box!.height, 'the former first line is in view');
   t.deepEqual(await tab.accessibilityViolations(), []);
+  await button(tab.page, 'Follow').click();
+  await log.getByText('line 1500.').waitFor();
 });
 
 on('a search survives a reload, and an empty result says what is searched', async (t, cluster) => {
