@@ -19,7 +19,7 @@ function findStepBeforeFailure({ checks, steps, omittedSteps }: ExperimentRecord
 
 export function FailureContext({ record }: { record: ExperimentRecord }): ReactElement {
   const step = findStepBeforeFailure(record);
-  const { unrunSteps = 0, unrunActions = [] } = record;
+  const { unrunSteps = 0, unrunActions = [], faultsFromMs = 0 } = record;
   return (
     <>
       {step && (
@@ -28,7 +28,7 @@ export function FailureContext({ record }: { record: ExperimentRecord }): ReactE
           <code>
             <Text>{step.action}</Text>
           </code>
-          , at {secondsText(step.atMs)}.
+          , at {secondsText(step.atMs - faultsFromMs)}.
         </p>
       )}
       {unrunSteps > 0 && (
