@@ -83,7 +83,7 @@ export const fleetChecks: readonly Check[] = [
     programs: [...CLUSTER_PROGRAMS, 'chromium', 'restic', 'weed', 'etcd'],
     needs: ['root', 'dockerd', 'micromamba'],
     covers: ['dashboard/screens/backups', 'dashboard/screens/cluster'],
-    minutes: 3,
+    minutes: 5,
   },
   {
     name: 'postgres-operator',

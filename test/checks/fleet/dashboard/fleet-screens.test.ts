@@ -1,6 +1,6 @@
 /**
- * The dashboard in Chromium, on a fleet of lab machines: the control-plane node m1, and m2 and m3 at the site `shop`
- * with real containers. The lab's router has a real S3 server. The tests run in order, and the last one ends the fleet.
+ * The dashboard in Chromium, on a fleet of lab machines: the control-plane nodes m1 to m3, and m4 and m5 at the site
+ * `shop`. The lab's router has a real S3 server. The tests run in order, and the last one ends the fleet.
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -14,7 +14,7 @@ import { DashboardTab } from '../../../harness/cluster/dashboard-tab.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
 import { loadTestImage } from '../../../harness/lab/load-test-image.js';
 import { mustRunOn, parseJoinToken } from '../../../harness/lab/machine-commands.js';
-import { create, cutPower, kubeconfigOf, runClient, sees, simulated } from '../../../harness/lab/scenario.js';
+import { create, cutPower, kubeconfigOf, runClient, sees } from '../../../harness/lab/scenario.js';
 import { provideEtcd, provideRestic, whyNoBackupCheck } from '../../../harness/programs/backup-programs.js';
 import { launchChromium } from '../../../harness/programs/chromium.js';
 import { skipIf } from '../../../harness/skip-if.js';
@@ -27,6 +27,7 @@ const check = skipIf(whyNoBackupCheck, test.serial);
 const PATIENT = { timeout: deadlineFor(180_000) };
 
 const stops: (() => Promise<unknown>)[] = [];
+let machines: readonly LabMachine[];
 let hub: LabMachine;
 let s3: S3Server;
 let tab: DashboardTab;
@@ -39,23 +40,27 @@ const rowOf = (card: string, name: string): Locator =>
 
 async function startFleet(): Promise<BareLab> {
   const executableDirectories = [await provideEtcd(), await provideRestic()].map((file) => path.dirname(file));
-  const lab = await BareLab.start({ machines: 3, hasEngine: true, executableDirectories, onPowerChange: () => {} });
+  const lab = await BareLab.start({ machines: 5, hasEngine: true, executableDirectories, onPowerChange: () => {} });
   stops.push(() => lab.stop());
   await lab.ready();
-  const [m1, ...workers] = lab.machines as [LabMachine, LabMachine, LabMachine];
-  await Promise.all([mustRunOn(m1, 'init', ...simulated), loadTestImage(workers)]);
-  const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--uses', '2', '--site', 'shop'));
-  await Promise.all(workers.map((worker) => mustRunOn(worker, 'join', token)));
-  await sees(m1, ['m1 control', 'm2 pods', 'm3 pods']);
+  const [first, others, workers] = [lab.machines[0]!, lab.machines.slice(1, 3), lab.machines.slice(3)];
+  const join = async (joining: readonly LabMachine[], ...flags: readonly string[]): Promise<void> => {
+    const token = parseJoinToken(await mustRunOn(first, 'machines', 'token', '--uses', '2', ...flags));
+    await Promise.all(joining.map((machine) => mustRunOn(machine, 'join', token)));
+  };
+  await Promise.all([mustRunOn(first, 'init'), loadTestImage(workers)]);
+  await join(others, '--control');
+  await join(workers, '--site', 'shop');
+  await sees(first, ['m1 control', 'm2 control', 'm3 control', 'm4 pods', 'm5 pods']);
   return lab;
 }
 
-/** A pod on m2 that keeps its data in the claim `till`. */
+/** A pod on m4 that keeps its data in the claim `till`. */
 function createTill(): Promise<void> {
   const { nodeName: _, containers, ...pod } = webPodSpec('');
   const spec = {
     ...pod,
-    nodeSelector: { 'kubernetes.io/hostname': 'm2' },
+    nodeSelector: { 'kubernetes.io/hostname': 'm4' },
     containers: [{ ...containers[0], volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
     volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'till' } }],
   };
@@ -70,7 +75,8 @@ function createTill(): Promise<void> {
 test.before(async () => {
   if (whyNoBackupCheck) return;
   const lab = await startFleet();
-  hub = lab.machines[0]!;
+  machines = lab.machines;
+  hub = machines[0]!;
   s3 = await S3Server.start({ address: routerAddress, entering: ['nsenter', `--net=/proc/${lab.network.pid}/ns/net`] });
   stops.push(() => s3.stop());
   const browser = await launchChromium();
@@ -84,12 +90,11 @@ test.after.always(async () => {
   for (const stop of stops.toReversed()) await stop();
 });
 
-check('Machines lists each machine with its role and site, and warns of the only control-plane node', async (t) => {
+check('Machines lists each machine with its role and site, and whether it may be switched off', async (t) => {
   await tab.go('/cluster');
-  await rowOf('Machines', 'm1').getByText('Unsafe').waitFor(PATIENT);
-  t.regex(await rowOf('Machines', 'm1').innerText(), /Ready.*Control plane/s);
-  t.regex(await rowOf('Machines', 'm3').innerText(), /Ready.*Worker.*10\.250\.\d+\.\d+\s+shop/s);
-  t.regex(await region('Machines').innerText(), /Do not switch off a machine that is not safe/);
+  await region('Machines').getByText('The API keeps working without any one of these machines').waitFor(PATIENT);
+  t.regex(await rowOf('Machines', 'm1').innerText(), /Ready\s+Safe\s+Control plane/);
+  t.regex(await rowOf('Machines', 'm5').innerText(), /Ready.*Worker\s+10\.250\.0\.5\s+shop/s);
   t.deepEqual(await tab.accessibilityViolations(), []);
   await tab.page.getByRole('searchbox', { name: 'Filter machines' }).fill('shop');
   await rowOf('Machines', 'm1').waitFor({ state: 'detached' });
@@ -101,11 +106,11 @@ check('Sites says which node a site can lose, and names the pod that needs one',
   await openShop(hub, application('web'));
   await runClient(hub, 'wait', 'deployment/web', '--for', 'condition=Available', '--timeout', '3m');
   await tab.page.reload();
-  for (const node of ['m2', 'm3']) await region('Sites').getByText(`Survives without ${node}`).waitFor(PATIENT);
+  for (const node of ['m4', 'm5']) await region('Sites').getByText(`Survives without ${node}`).waitFor(PATIENT);
   t.true((await rowOf('Sites', 'shop').innerText()).includes(SITE_ADDRESS));
   await createTill();
-  await region('Sites').getByText('Needs m2').waitFor(PATIENT);
-  t.regex(await region('Sites').innerText(), /Needs m2.*default\/till.*Survives without m3/s);
+  await region('Sites').getByText('Needs m4').waitFor(PATIENT);
+  t.regex(await region('Sites').innerText(), /Needs m4.*default\/till.*Survives without m5/s);
   await region('Sites').scrollIntoViewIfNeeded();
   t.deepEqual(await tab.accessibilityViolations(), []);
 });
@@ -134,9 +139,13 @@ check('Backups reports that the bucket refuses a backup', async (t) => {
   t.deepEqual(tab.errors, []);
 });
 
-check('no verdict about a machine remains once the API is gone', async (t) => {
+check('Machines calls the others unsafe once a node is lost, and unknown once the API is gone', async (t) => {
   await tab.go('/cluster');
-  await rowOf('Machines', 'm1').getByText('Unsafe').waitFor(PATIENT);
+  cutPower(machines[2]!);
+  await rowOf('Machines', 'm3').getByText('NotReady').waitFor(PATIENT);
+  for (const name of ['m1', 'm2']) await rowOf('Machines', name).getByText('Unsafe').waitFor(PATIENT);
+  t.regex(await region('Machines').innerText(), /Do not switch off a machine that is not safe/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
   cutPower(hub);
   await rowOf('Machines', 'm1').getByText('Unknown').waitFor(PATIENT);
   t.is(await region('Machines').getByText('Safe', { exact: true }).count(), 0);
