@@ -1,6 +1,7 @@
 /** Runs the real kubectl against one cluster. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
 import { findKubectl } from '../programs/kubectl.js';
 import { BUSY_MACHINE_FACTOR, deadlineFor, slowness, waitForOutput } from '../deadlines.js';
 
@@ -97,7 +98,9 @@ export class RunningCommand {
     readonly child: ChildProcess,
     input?: string,
   ) {
-    child.stdout!.on('data', (chunk) => (this.#stdout += chunk));
+    // A chunk can end within a character.
+    const decoder = new StringDecoder('utf8');
+    child.stdout!.on('data', (chunk) => (this.#stdout += decoder.write(chunk)));
     child.stderr!.on('data', (chunk) => (this.#stderr += chunk));
     child.stdin!.on('error', () => undefined); // The command may exit without reading its input.
     if (input !== undefined) child.stdin!.end(input);

@@ -64,9 +64,9 @@ on(
 );
 
 on("a namespace's administrator learns who may read its Secrets, without reading ClusterRoles", async (t, cluster) => {
-  const tab = await cluster.editor('shop');
   const own = { ...aBinding('shop', 'own', 'admin'), subjects: [{ kind: 'ServiceAccount', name: 'editor' }] };
   await cluster.apply(own);
+  const tab = await cluster.editor('shop');
   const listed = await askWhoCanGet(tab, 'secrets', 'subject allowed');
   t.deepEqual([...new Set(listed)], ['ed', 'reader-of-db', 'reader-of-tls', 'shop/editor']);
   t.deepEqual(await tab.accessibilityViolations(), []);

@@ -121,6 +121,7 @@ on('an Event links to the kind of its own API group', async (t, cluster) => {
   await tab.page.getByRole('link', { name: 'service/twin' }).click();
   await details(tab).getByRole('heading', { name: 'twin' }).waitFor();
   t.is(new URL(tab.page.url()).searchParams.get('details'), 'Service.example.test/shop/twin');
+  t.deepEqual(await tab.accessibilityViolations(), []);
 });
 
 on('Create finds out that a request without a response created its object, and creates it once', async (t, cluster) => {

@@ -233,6 +233,7 @@ on(
     await loseResponses(page, 'PATCH', Number.POSITIVE_INFINITY);
     await (await scene.ask('Restart', details(scene.tab))).click();
     await scene.dialog.getByText('The result is unknown').waitFor();
+    t.deepEqual(await scene.tab.accessibilityViolations(), []);
     await button(scene.dialog, 'Cancel').click();
     await loseResponses(page, 'DELETE');
     await scene.confirm(await scene.ask('Delete', details(scene.tab)));

@@ -13,10 +13,10 @@ import { sized } from '../../harness/test-size.js';
 const CASES = sized({ short: 4_000, long: 100_000 });
 
 const WHITE_SPACE = [' ', ' ', '\n', '\n', '\t', '\r'];
-const INDICATORS = [...'-?:,[]{}#&*!|>\'"%@`\\=~', '---', '...', '<<'];
-const UNUSUAL_CHARACTERS = [...'\0\x1b\x7f\x85\xa0\u2028\u2029\u202e\ufeff\ufffd\ufffe\uffff😀'];
+const INDICATORS = '- ? : , [ ] { } # & * ! | > \' " % @ ` \\ = ~ --- ... <<'.split(' ');
+const UNUSUAL_CHARACTERS = '\0 \x1b \x7f \x85 \xa0 \u2028 \u2029 \u202e \ufeff \ufffd \ufffe \uffff 😀'.split(' ');
 const WORDS = ['a line that is long enough to be folded', 'x', 'yes', 'null', '__proto__', 'toJSON', '2001-02-03'];
-const PARTS_OF_NUMBERS = [...'00179+-._:eExob', '.inf'];
+const PARTS_OF_NUMBERS = '0 0 1 7 9 + - . _ : e E x o b .inf'.split(' ');
 
 const textOf = (parts: readonly string[]): fc.Arbitrary<string> =>
   fc.string({ unit: fc.constantFrom(...parts), maxLength: 10 });
@@ -58,10 +58,10 @@ const skipReason = found.binary === undefined ? ` (skipped: ${found.why})` : '';
 withKubectl(`kubectl returns any text and any JSON value unchanged${skipReason}`, async (t) => {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-yaml-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
-  const values = await fc.sample(anyValue.map(asJson), CASES);
+  const values = await fc.sample(anyValue.map(asJson), { numRuns: CASES });
   const input = yamlText({ apiVersion: 'example.test/v1', kind: 'Sample', metadata: { name: 'sample' }, values });
   const kubectl = new KubectlSession(path.join(directory, 'kubeconfig'));
   const read: unknown[] = JSON.parse(await kubectl.ok('label --local -f - read=yes -o json', { input })).values;
-  t.is(read.length, values.length);
+  t.is(read.length, CASES);
   for (const [index, value] of values.entries()) t.deepEqual(read[index], value);
 });
