@@ -4,7 +4,6 @@
  * named exports.
  */
 import { Document, type ScalarTag, type Tags } from 'yaml';
-import { plainValue } from '../encoding/yaml/plain-value.js';
 import { ExactNumber } from '../json/exact-number.js';
 import { printableText } from '../text/printable.js';
 
@@ -12,8 +11,10 @@ import { printableText } from '../text/printable.js';
 const withDigits = (_key: unknown, value: unknown): unknown =>
   value instanceof ExactNumber ? BigInt(value.digits) : value;
 
-/** Go reads more of these as numbers than the package quotes, such as `0b-1`. */
-const NUMBER_WITH_BASE = /^[-+]?0[box]/i;
+const NUMBER = /^[-+]?(?:0[box]|(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$)/i;
+
+/** Go reads more texts as numbers than the package quotes, because it first removes their underscores. */
+const isNumberForGo = (text: string): boolean => /^[-+.\d]/.test(text) && NUMBER.test(text.replaceAll('_', ''));
 
 /** In a block, Go would take a leading tab, or a text of only spaces, for indentation. A last blank line is lost. */
 const UNFIT_FOR_BLOCK = /^[ \n]*\t|^[ \n]+$|\n[ \t]+$/;
@@ -28,7 +29,7 @@ const withEscapes = (text: string): string =>
   printableText(text).replace(NOT_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16)}`);
 
 function needsQuotes(text: string): boolean {
-  if (text === MERGE_KEY || NUMBER_WITH_BASE.test(text) || plainValue(text).type !== 'str') return true;
+  if (text === MERGE_KEY || isNumberForGo(text)) return true;
   return UNFIT_FOR_BLOCK.test(text) || withEscapes(text) !== text || !text.isWellFormed();
 }
 
