@@ -5,7 +5,6 @@ import type { TestedMutation } from '../tested-mutations.js';
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['one witness is enough', 'witnesses', 'Math.min(WITNESSES,', 'Math.min(1,'],
   ["a mute node's pods move", 'witnesses', 'DISPUTED_LOSS_MS = 60_000', 'DISPUTED_LOSS_MS = 10_000'],
-  ['one node prevents a replacement', 'witnesses', 'DISPUTED_LOSS_MS = 60_000', 'DISPUTED_LOSS_MS = Infinity'],
   ['a short loss moves pods', 'witnesses', 'LOSS_MS = 10_000', 'LOSS_MS = 1'],
   ['an explicit toleration is ignored', 'movable-workload', 'template?.tolerations?.some', 'undefined?.some'],
   ['a Recreate Deployment runs twice', 'movable-workload', 'refusalOf(deployment.object)', 'undefined'],
@@ -32,6 +31,13 @@ export const testedReplacementMutations: readonly TestedMutation[] = [
     module: `${NODES}/replacement/witnesses.js`,
     find: ' || !isHeard(node)',
     replace: '',
+  },
+  {
+    ...CONTROLLER,
+    name: 'replacement: one node prevents a replacement',
+    module: `${NODES}/replacement/witnesses.js`,
+    find: 'isOutvoted(testimony)',
+    replace: 'false',
   },
   {
     ...CONTROLLER,

@@ -38,7 +38,7 @@ class ReplacementStory {
     await this.#client.sleep(15_000);
     this.#expect('each node has a pod of each workload', APPS, 'abcd');
     await this.#report('', '', '');
-    const stories = [this.#die, this.#haveOneWitness, this.#beMute, this.#blink, this.#dieDisputed];
+    const stories = [this.#die, this.#haveOneWitness, this.#beMute, this.#blink];
     await stories[this.cluster.world.seed % stories.length]!();
   }
 
@@ -61,16 +61,6 @@ class ReplacementStory {
     this.cluster.crash();
     await this.#client.sleep(120_000);
     this.#expect('the spread is restored', APPS, 'abcd');
-  };
-
-  readonly #dieDisputed = async (): Promise<void> => {
-    this.count('false report');
-    this.#machines[0]!.powerOff();
-    await this.#client.sleep(1_500);
-    await this.#report('lost', 'lost', 'mute');
-    await this.#client.sleep(80_000);
-    if (!/^[bcd]{4}$/.test(this.#nodesOf('web')))
-      this.cluster.world.broken('one node does not keep pods on a dead one', this.#nodesOf('web'));
   };
 
   readonly #haveOneWitness = (): Promise<void> => this.#falseAlarm('one witness', 14_000, 'lost', '', '');

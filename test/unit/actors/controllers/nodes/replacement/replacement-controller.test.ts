@@ -60,8 +60,8 @@ class Rack {
   }
 
   /** Writes a node's status as its agent does. */
-  report(name: string, ready: string, lost: readonly string[] = []): void {
-    const node = aWatchingNode(name, ready, { lost });
+  report(name: string, ready: string, lost: readonly string[] = [], mute: readonly string[] = []): void {
+    const node = aWatchingNode(name, ready, { lost, mute });
     this.stage.store.put('nodes', { ...node, ...this.stage.get('nodes', undefined, name), status: node.status });
   }
 
@@ -223,4 +223,18 @@ test('a workload that was rolled out during the failure is spread again, after i
   for (const key of oldPods) store.remove('pods', key);
   await rack.pass(1);
   t.deepEqual(rack.evictedFrom, ['d']);
+});
+
+test("one node's report that a dead node's pods answer delays their eviction, and two prevent it", async (t) => {
+  const evictionsWith = async (dissenters: readonly string[]): Promise<string[][]> => {
+    const rack = await new Rack().start(['a']);
+    rack.powerOff('a');
+    for (const name of dissenters) rack.report(name, 'True', [], ['a']);
+    await rack.pass(55);
+    const early = rack.evictedFrom;
+    await rack.pass(15);
+    return [early, rack.evictedFrom];
+  };
+  t.deepEqual(await evictionsWith(['e']), [[], ['a']]);
+  t.deepEqual(await evictionsWith(['d', 'e']), [[], []]);
 });
