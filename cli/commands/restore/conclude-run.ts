@@ -9,15 +9,25 @@ import { patchStatus } from '../backup/policy-writes.js';
 import { backupPath } from '../backup/read-backups.js';
 import type { RecoveryJournal } from './recovery-journal.js';
 
+/** The run itself, and those that ran beside it, which may have written a claim's result after it. */
+function findOverlappingRuns(run: Backup, runs: readonly Backup[]): ReadonlySet<string | undefined> {
+  const startTime = run.status?.startTime ?? '';
+  const overlapping = runs.filter(({ status }) => (status?.completionTime ?? startTime) >= startTime);
+  return new Set([run, ...overlapping].map(({ metadata }) => metadata.uid));
+}
+
 /** Gives the run and the policy the result that the original reached. Idempotent until backups are resumed. */
 export async function concludeSourceRun(
   client: ClusterClient,
   { tag, time }: Pick<RecoveryJournal, 'tag' | 'time'>,
 ): Promise<void> {
-  const run = (await listItems<Backup>(client, backupPath('backupruns'))).find(({ metadata }) => metadata.uid === tag);
+  const runs = await listItems<Backup>(client, backupPath('backupruns'));
+  const run = runs.find(({ metadata }) => metadata.uid === tag);
   if (!run) return;
-  const records = await listItems<VolumeBackup>(client, backupPath('volumebackups'));
-  const failed = records.find(({ status }) => status?.result === 'Failed' && status.backupUid === tag);
+  const namespace = run.spec.allNamespaces ? undefined : run.metadata.namespace;
+  const records = await listItems<VolumeBackup>(client, backupPath('volumebackups', namespace));
+  const writers = findOverlappingRuns(run, runs);
+  const failed = records.find(({ status }) => status?.result === 'Failed' && writers.has(status.backupUid));
   const failure = failed && `failed to back up ${keyOfObject(failed)}: ${failed.status?.message}`;
   await patchStatus(client, `${backupPath('backupruns', run.metadata.namespace)}/${run.metadata.name}`, {
     phase: failure ? 'Failed' : 'Complete',
