@@ -11,7 +11,7 @@ import { printableLine } from '../../../../schemas/text/printable.js';
 import { shellWord } from '../../../../schemas/text/shell-word.js';
 import { fc } from '../../../harness/fast-check.js';
 
-const PIECES = [...'`` \t\n\'"\\%!-a,é\x1b', '  ', '$ ', '$(id)', '`echo marker`'];
+const PIECES = [...'`` \t\n\'"\\%!-a,é\x1b'.split(''), '  ', '$ ', '$(id)', '`echo marker`'];
 const usersText = fc.array(fc.constantFrom(...PIECES), { minLength: 1, maxLength: 12 }).map((all) => all.join(''));
 const commandsIn = (text = ''): string[] => text.split('`').filter((_, index) => index % 2 === 1);
 
