@@ -22,7 +22,7 @@ async function enforce(s: FederationStory, type: string, resource: string, spec:
   });
 }
 
-const requireThat = (s: FederationStory, resource: string, expression: string): Promise<void> =>
+export const requireThat = (s: FederationStory, resource: string, expression: string): Promise<void> =>
   enforce(s, 'validating', resource, { validations: [{ expression }] }, { validationActions: ['Deny'] });
 
 const forA = (kind: string, patch: object) => [{ clusters: { matchLabels: { name: 'a' } }, target: { kind }, patch }];

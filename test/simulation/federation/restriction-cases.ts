@@ -1,5 +1,6 @@
 /** Cases in which a member must not run a workload before its namespace's restrictions are in force there. */
 import { StatusError } from '../../../schemas/errors.js';
+import { requireThat } from './admission-cases.js';
 import { type Case, only } from './trap-cases.js';
 
 export const restrictionCases: Readonly<Record<string, Case>> = {
@@ -10,7 +11,8 @@ export const restrictionCases: Readonly<Record<string, Case>> = {
       verb === 'apply' && kind === 'NetworkPolicy' ? new StatusError(500, 'InternalError', 'webhook') : undefined;
     await s.create('NetworkPolicy', 'deny', { spec: { podSelector: {} } });
     // The hub can send b no quota.
-    const patch = { spec: { hard: { pods: '-1' } } };
+    await requireThat(s, 'resourcequotas', 'object.spec.hard.size() == 1');
+    const patch = { spec: { hard: { secrets: '9' } } };
     await s.place({ overrides: [{ clusters: only('b'), target: { kind: 'ResourceQuota' }, patch }] });
     await s.create('ResourceQuota', 'small', { spec: { hard: { pods: '2' } } });
     await s.run('Deployment', 'web', 2, false);
@@ -23,6 +25,7 @@ export const restrictionCases: Readonly<Record<string, Case>> = {
     a.api.put({ ...a.find('ResourceQuota', 'small')!, status: { hard: { pods: '2' }, used: { pods: '0' } } });
     await s.until(rule, () => a.running('web') > 0);
     await s.holdsFor(5_000, rule, () => !b.find('Deployment', 'web'));
+    s.expect(rule, b.find('ResourceQuota', 'small') === undefined, true);
     await s.remove('ResourceQuota', 'small');
     await s.until(rule, () => b.running('web') > 0);
   },
