@@ -8,6 +8,7 @@ import type { HostPathState, SnapshotResult } from '../../../schemas/messages/ba
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import { keyOf, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import { truncate } from '../../../schemas/text/truncate.js';
+import { messageInAdvice, nameInAdvice } from '../../../schemas/text/advice-text.js';
 import { volumeLabels } from '../target/volume-repository.js';
 import { BackupError, causeOf, GaveWayError } from './backup-error.js';
 import { accessFor, policyOf, readAccess } from './backup-target.js';
@@ -306,8 +307,9 @@ export class ClaimSnapshots {
       ...change?.(status),
     })).catch(causeOf);
     this.#results.set(key, outcome.result);
-    if (refusal || outcome.result === 'Failed')
-      this.run.failures.push(`failed to back up ${hostPath ?? key}: ${refusal ?? outcome.message}`);
+    if (!refusal && outcome.result !== 'Failed') return;
+    const cause = messageInAdvice(refusal ?? outcome.message ?? '');
+    this.run.failures.push(`failed to back up ${nameInAdvice(hostPath ?? key)}: ${cause}`);
   }
 }
 

@@ -22,6 +22,7 @@ import { throwRefusal } from './catalogs.js';
 import { withAnnotations } from '../../../actors/controllers/storage/volume-binding.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { writableStorageOf } from '../../../schemas/kinds/pod/writable-storage.js';
+import { nameInAdvice } from '../../../schemas/text/advice-text.js';
 
 export class TransferObjects {
   constructor(
@@ -134,7 +135,7 @@ export class TransferObjects {
     const path = writableStorageOf({ ...pod, spec: { ...pod.spec, volumes } }).find((one) => one.startsWith('/'));
     if (path && !this.transfer.spec.leaveHostPaths)
       throw new BackupError(
-        `pod ${pod.metadata.name} writes to the host path ${path}, which would not move: if the pod can do without that data, use \`troupe volume move --leave-host-paths\``,
+        `pod ${pod.metadata.name} writes to the host path ${nameInAdvice(path)}, which would not move: if the pod can do without that data, use \`troupe volume move --leave-host-paths\``,
       );
     await this.evict(pod, true);
   }

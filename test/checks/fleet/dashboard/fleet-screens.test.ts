@@ -46,7 +46,7 @@ async function startFleet(): Promise<BareLab> {
   const [first, others, workers] = [lab.machines[0]!, lab.machines.slice(1, 3), lab.machines.slice(3)];
   const join = async (joining: readonly LabMachine[], ...flags: readonly string[]): Promise<void> => {
     const token = parseJoinToken(await mustRunOn(first, 'machines', 'token', '--uses', '2', ...flags));
-    await Promise.all(joining.map((machine) => mustRunOn(machine, 'join', token)));
+    for (const machine of joining) await mustRunOn(machine, 'join', token);
   };
   await Promise.all([mustRunOn(first, 'init'), loadTestImage(workers)]);
   await join(others, '--control');
