@@ -19,5 +19,8 @@ export function requireKubeconfig(flags: ClusterFlags): FoundCluster {
 }
 
 /** Whether the user has named the files themselves, and not just a directory in which they are. */
-export const isNamedKubeconfig = ({ place }: FoundCluster, flags: ClusterFlags): boolean =>
-  place === 'KUBECONFIG' || flags.kubeconfig !== undefined;
+export function isNamedKubeconfig({ kubeconfigs }: FoundCluster, flags: ClusterFlags): boolean {
+  if (flags.kubeconfig !== undefined) return true;
+  const named = (process.env['KUBECONFIG'] ?? '').split(path.delimiter).filter(Boolean);
+  return kubeconfigs.every((file) => named.some((one) => path.resolve(one) === path.resolve(file)));
+}

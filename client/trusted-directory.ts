@@ -7,8 +7,8 @@ import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { tryReadDirectory } from '../runtime/process/try-read.js';
 
-/** The files that commands believe. Others, such as the logs of the ingress proxy, may have any owner. */
-const BELIEVED_FILE = /^cluster-id$|\.(json|kubeconfig)$/;
+/** The files that commands act on. Others, such as the logs of the ingress proxy, may have any owner. */
+const STATE_FILE = /^cluster-id$|\.(json|kubeconfig)$/;
 /** The directories in which a node keeps its pods' volumes. */
 const VOLUME_DIRECTORIES: readonly string[] = ['pods', 'claimed-volumes', 'unclaimed-volumes', 'image-volumes'];
 /** Every node has one of these beside its volumes. */
@@ -27,9 +27,9 @@ export function findDistrust(directory: string): string | undefined {
   return undefined;
 }
 
-/** The owners of the directory, of the files that commands believe, and of links to them. */
+/** The owners of the directory, of the files that commands act on, and of links to them. */
 function ownersOf(directory: string): number[] {
-  const names = tryReadDirectory(directory).filter((name) => BELIEVED_FILE.test(name));
+  const names = tryReadDirectory(directory).filter((name) => STATE_FILE.test(name));
   const files = [directory, ...names.map((name) => path.join(directory, name))];
   return files.flatMap((file) => [...ownerOf(file, lstatSync), ...ownerOf(file, statSync)]);
 }

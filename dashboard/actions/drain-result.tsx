@@ -1,4 +1,4 @@
-/** Says whether a node is drained. It follows the cluster, because a user may switch the machine off on its word. */
+/** Reports whether a node is drained. It follows the cluster, because a user may then switch the machine off. */
 import type { ReactElement } from 'react';
 import { keyOfObject, type Node, type Pod } from '../../schemas/meta/object.js';
 import { staysOnNode } from '../../schemas/workloads/drain-rules.js';

@@ -29,7 +29,7 @@ export interface Eviction {
 export const PODS_PER_NODE_MAX = 5_000;
 const RETRY_MS = 2000;
 
-/** Says why the node cannot count as drained, whatever its pods. */
+/** Returns why the node cannot count as drained, whatever its pods. */
 export function findNodeChange({ metadata, spec }: Node, { nodeUid }: DrainPlan): string | undefined {
   if (metadata.uid !== nodeUid) return 'The node was replaced by another one with the same name.';
   return spec?.unschedulable ? undefined : 'The node is no longer cordoned, so it can get new pods.';

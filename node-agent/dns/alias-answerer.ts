@@ -3,6 +3,7 @@
  * by its address: a name alone cannot tell, since every pod's search path also reaches into other namespaces.
  */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import type { AliasItem } from '../../schemas/messages/alias-feeds.js';
 import type { ObjectMeta } from '../../schemas/meta/object.js';
 import { sharedNetworksOf } from '../../schemas/stacks/stack-labels.js';
@@ -41,7 +42,8 @@ interface Wanted {
 export class AliasAnswerer {
   /** By alias. Built on the first query after a change. */
   #owners: ReadonlyMap<string, readonly Owner[]> | undefined;
-  #held = 0;
+  /** By the client's namespace. */
+  readonly #held = new SharedSlots(dnsLimits.heldQueriesMax);
 
   constructor(private readonly deps: AliasDependencies) {
     deps.aliases.onChange(() => (this.#owners = undefined));
@@ -69,9 +71,8 @@ export class AliasAnswerer {
     const { clock, podAt } = this.deps;
     const wanted = this.#wanted(name);
     // The search path comes first, so the bare name need not be held a second time.
-    const mayHold = wanted.namespace !== undefined && this.#held < dnsLimits.heldQueriesMax;
-    const deadlineMs = clock.monotonic() + (mayHold ? dnsLimits.holdMs : 0);
-    this.#held++;
+    const release = wanted.namespace === undefined ? undefined : this.#held.tryTake(podAt(clientAddress)?.namespace);
+    const deadlineMs = clock.monotonic() + (release ? dnsLimits.holdMs : 0);
     try {
       for (;;) {
         const client = podAt(clientAddress);
@@ -82,7 +83,7 @@ export class AliasAnswerer {
         await sleep(clock, dnsLimits.holdPollMs);
       }
     } finally {
-      this.#held--;
+      release?.();
     }
   }
 

@@ -22,9 +22,11 @@ const OWNER_REASONS: readonly ProblemReason[] = [
 export function specFixOf(ownerKind: string, reason: ProblemReason): 'edit' | 'recreate' | undefined {
   if (OWNER_REASONS.includes(reason)) return 'edit';
   if (!POD_REASONS.includes(reason)) return undefined;
-  if (ownerKind === 'Job') return 'recreate';
   // Of a pod's fields, only the images can be changed.
-  return ownerKind === 'Pod' && reason !== 'ImagePullFailed' ? 'recreate' : 'edit';
+  const isImmutable = ownerKind === 'Job' || (ownerKind === 'Pod' && reason !== 'ImagePullFailed');
+  if (!isImmutable) return 'edit';
+  // The cause may also be a lost node or a readiness gate, for which deleting the object would be bad advice.
+  return reason === 'NotReady' ? undefined : 'recreate';
 }
 
 export function adviseRecreation(ownerKind: string): string {

@@ -1,4 +1,4 @@
-/** Tells whose process it is. A process chooses its own name and arguments, so those prove nothing. */
+/** Determines whose process it is. A process chooses its own name and arguments, so those prove nothing. */
 import path from 'node:path';
 import { tryReadText } from '../../runtime/process/try-read.js';
 

@@ -39,6 +39,13 @@ export const fairShareMutations = [
     'tryTake(party)',
     'tryTake()',
   ),
-  mutate('a namespace takes all slots for pulls', PULL_SLOTS, PULL_TEST, 'this.#held(pod) >= namespaceMax', 'false'),
-  mutate('a node claims all slots for pulls', PULL_SLOTS, PULL_TEST, 'ofSite.slice(0, this.#siteMax)', 'ofSite'),
+  mutate(
+    'a namespace takes all slots for pulls',
+    PULL_SLOTS,
+    PULL_TEST,
+    'this.#held(pod) >= this.#namespaceMax',
+    'false',
+  ),
+  mutate('a node claims all slots for pulls', PULL_SLOTS, PULL_TEST, 'this.#couldHaveBeenGranted(holder)', 'true'),
+  mutate('a team claims all slots of a site', PULL_SLOTS, PULL_TEST, 'ownThere.length < this.#siteShare', 'true'),
 ];

@@ -1,4 +1,4 @@
-/** Tells which Events are about a workload. Its pods may be gone by now, so only their names can say whose they were. */
+/** Determines which Events are about a workload. Its pods may be gone, so only their names show whose they were. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { WORKLOAD_RESOURCES } from '../rollouts/workload.js';
 

@@ -116,7 +116,12 @@ export function InventoryCards({ items, findSize }: InventoryCardsProps): ReactE
     <>
       {card('At risk', 'A restore would lack this, or have an older copy.', items.filter(isAtRisk), withState)}
       {card('Covered', 'The last backup has this.', items.filter(isCovered), [DATA, METHOD, used, LAST])}
-      {card('Left out', 'No backup has this, and none is expected.', leftOut, withState)}
+      {card(
+        'Left out',
+        'No backup has this, because it is accepted as a gap or has no data of its own.',
+        leftOut,
+        withState,
+      )}
     </>
   );
 }

@@ -33,7 +33,7 @@ export function FailureContext({ record }: { record: ExperimentRecord }): ReactE
       )}
       {unrunSteps > 0 && (
         <p className="wrap">
-          The run ended early, and left out {plural(unrunSteps, 'step')}: <Text>{unrunActions.join('; ')}</Text>
+          The run stopped early, and skipped {plural(unrunSteps, 'step')}: <Text>{unrunActions.join('; ')}</Text>
         </p>
       )}
     </>

@@ -1,6 +1,7 @@
 /** Reads the BackupPolicy and its Secret with the administrator's kubeconfig of this machine. */
 import path from 'node:path';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
+import type { ClusterFlags } from '../../../client/find-cluster.js';
 import { findObject } from '../../../client/find-object.js';
 import {
   BACKUP_API_VERSION,
@@ -17,11 +18,20 @@ import type { LocalCluster } from './local-cluster.js';
 export const POLICY_PATH = `/apis/${BACKUP_API_VERSION}/backuppolicies/${POLICY_NAME}`;
 export const SECRET_PATH = `/api/v1/namespaces/${BACKUP_NAMESPACE}/secrets/${BACKUP_SECRET}`;
 
-export async function withOwnClient<T>(
-  { data, fleet }: LocalCluster,
-  work: (client: ClusterClient) => Promise<T>,
-): Promise<T> {
-  const client = await ClusterClient.connect({ data: fleet ? path.dirname(fleet) : data }, MACHINE_CLIENT);
+const directoryOf = ({ data, fleet }: LocalCluster): string => (fleet ? path.dirname(fleet) : data);
+
+type Work<T> = (client: ClusterClient) => Promise<T>;
+
+/** For a command, which may have found the cluster by itself. */
+export const withOwnClient = <T>(cluster: LocalCluster, work: Work<T>): Promise<T> =>
+  withClient({ data: directoryOf(cluster) }, work);
+
+/** For a node's agent, whose own cluster it is. So its kubeconfig may name files and programs. */
+export const withAgentClient = <T>(cluster: LocalCluster, work: Work<T>): Promise<T> =>
+  withClient({ kubeconfig: path.join(directoryOf(cluster), 'admin.kubeconfig') }, work);
+
+async function withClient<T>(flags: ClusterFlags, work: Work<T>): Promise<T> {
+  const client = await ClusterClient.connect(flags, MACHINE_CLIENT);
   try {
     return await work(client);
   } finally {

@@ -5,7 +5,7 @@ import type { BackupPolicy } from '../../../schemas/backups/backup-policy.js';
 import { shortId } from '../../../schemas/backups/snapshot-order.js';
 import type { ClusterJobs } from '../../../schemas/messages/backup-jobs.js';
 import { ensureInstallation } from '../cluster/local-cluster.js';
-import { assertSameTarget, readPolicy, withOwnClient } from '../cluster/stored-policy.js';
+import { assertSameTarget, readPolicy, withAgentClient } from '../cluster/stored-policy.js';
 import { accessTo, CLUSTER_REPOSITORY } from '../restic/repository-access.js';
 import type { Restic } from '../restic/restic.js';
 import { ResticError } from '../restic/restic-error.js';
@@ -21,7 +21,7 @@ export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } =
     const cluster = locateCluster(context);
     const identity = { installation: ensureInstallation(cluster, context.agent.random), readsOrder: true };
     if (challenge === undefined) return identity;
-    const { access } = await withOwnClient(cluster, readPolicy);
+    const { access } = await withAgentClient(cluster, readPolicy);
     return { ...identity, proof: proveControlNode(access.recoveryKey, context.agent.nodeName, challenge) };
   },
 
@@ -79,7 +79,7 @@ async function openTarget(
   context: JobContext,
 ): Promise<{ policy: BackupPolicy; open: (repository: string) => Promise<Restic> }> {
   const cluster = locateCluster(context);
-  const { policy, access } = await withOwnClient(cluster, readPolicy);
+  const { policy, access } = await withAgentClient(cluster, readPolicy);
   if (policy.spec.suspend || policy.spec.installation !== ensureInstallation(cluster, context.agent.random))
     throw new Error('backups are suspended: run `troupe backup resume`');
   return { policy, open: (repository) => context.openRestic(accessTo(access, repository)) };

@@ -150,7 +150,7 @@ on("an experiment's timeline shows its steps and what its checks saw, while it r
   const context = await page.getByText(/The last step before the failure was kill pod/).innerText();
   const [, stepTime] = /at (\S+ s)\.$/.exec(context)!;
   t.regex(await history.innerText(), new RegExp(`${stepTime}\\s+kill pod`));
-  await page.getByText(/The run ended early, and left out \d+ steps?: kill pod/).waitFor();
+  await page.getByText(/The run stopped early, and skipped \d+ steps?: kill pod/).waitFor();
   t.regex(await history.innerText(), /Passed[^]*Failed for .*: the response had status 503[^]*Passed/);
   t.regex(await page.getByRole('region', { name: 'Timeline' }).innerText(), /the shop responds\s+Broken, tolerates 2/);
   t.deepEqual(await tab.accessibilityViolations(), []);

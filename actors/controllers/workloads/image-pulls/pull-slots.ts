@@ -62,6 +62,7 @@ class Slots {
   readonly #siteShare: number;
   /** Beyond its share, a site has a slot for each namespace that has none there. */
   readonly #siteMax: number;
+  readonly #namespaceMax: number;
   #taken = 0;
 
   constructor(
@@ -70,9 +71,15 @@ class Slots {
   ) {
     this.#siteShare = Math.ceil(limit / SITE_SHARE);
     this.#siteMax = 2 * this.#siteShare;
-    // A node can report any number of its pods as pulling, so only as many count as its site could have been granted.
-    for (const ofSite of Map.groupBy(holders, ({ node }) => node?.site).values())
-      for (const holder of ofSite.slice(0, this.#siteMax)) this.#add(holder);
+    this.#namespaceMax = limit - Math.floor(limit / RESERVED_SHARE);
+    for (const holder of holders) if (this.#couldHaveBeenGranted(holder)) this.#add(holder);
+  }
+
+  /** A node can report any number of its pods as pulling, and a team can write the slot's annotation on its own pods. */
+  #couldHaveBeenGranted({ pod, node }: Puller): boolean {
+    const ofSite = this.#bySite.get(node?.site) ?? [];
+    const ownThere = ofSite.filter((holder) => holder.pod.namespace === pod.namespace);
+    return ofSite.length < this.#siteMax && ownThere.length < this.#siteShare && this.#held(pod) < this.#namespaceMax;
   }
 
   get isFull(): boolean {
@@ -92,8 +99,7 @@ class Slots {
 
   tryTake(puller: Puller): boolean {
     const { pod, node } = puller;
-    const namespaceMax = this.limit - Math.floor(this.limit / RESERVED_SHARE);
-    if (this.#held(pod) >= namespaceMax) return false;
+    if (this.#held(pod) >= this.#namespaceMax) return false;
     const ofSite = this.#bySite.get(node?.site) ?? [];
     const hasSlotThere = ofSite.some((holder) => holder.pod.namespace === pod.namespace);
     if (ofSite.length >= (hasSlotThere ? this.#siteShare : this.#siteMax)) return false;

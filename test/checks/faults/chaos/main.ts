@@ -4,7 +4,6 @@
  * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
  * kills, 20 restarts, 12 changes of shard counts or 2000 pods).
  */
-import { LAST_RELEASE } from '../../../harness/releases/release.js';
 import { parseAmount, selectParts } from '../../runner/parts.js';
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
@@ -25,6 +24,7 @@ import { runOfMutants } from './without-fence.js';
 const [name = 'by-chance', ...names] = process.argv.slice(2);
 /** A release with an older storage format, so that finishing the upgrade changes the format under load. */
 const released = 'cc81587';
+const RELEASE_WITHOUT_INDEXES = '5b83b8b1';
 const setting = (variable: string, otherwise: number) => Number(process.env[variable] ?? otherwise);
 const amount = (variable: string, otherwise: number): number =>
   parseAmount(variable, process.env[variable] ?? String(otherwise));
@@ -42,7 +42,7 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   away: () => outages(30_000),
   'lost-tail': () => lostTail,
   'store-moves': () => storeMoves(count(12)),
-  indexes: () => indexes(names[0] ?? LAST_RELEASE, say),
+  indexes: () => indexes(names[0] ?? RELEASE_WITHOUT_INDEXES, say),
   upgrade: () => upgrade(names[0] ?? released, say),
 };
 

@@ -82,7 +82,7 @@ test.before(async () => {
   const browser = await launchChromium();
   stops.push(() => browser.close());
   const link = await printLink(kubeconfigOf(lab));
-  stops.push(link.stop);
+  stops.push(() => link.stop());
   tab = await (await DashboardTab.open(browser)).logIn(link.url);
 });
 

@@ -101,4 +101,8 @@ test('only a bounded number of lookups wait', async (t) => {
   for (let i = 0; i < dnsLimits.heldQueriesMax + 3; i++) void search('shop', 'db').then(() => answered++);
   await settle();
   t.is(answered, 3);
+  add('blog/db', undefined, { [DNS_ALIASES]: 'db' });
+  void search('blog', 'db').then(() => answered++);
+  await settle();
+  t.is(answered, 3, "another namespace's lookup still waits");
 });

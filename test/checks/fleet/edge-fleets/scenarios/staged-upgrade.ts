@@ -101,10 +101,8 @@ export const scenario: EdgeScenario = {
     await progress.step('a broken package rolls back and halts the rollout', async () => {
       await startRollout(versionOf('0.8.9', { node: "throw new Error('no such feature');" }), hub, ...STAGES);
       const { message } = await waitForRollout(hub, 'Halted m2=Pending m3=Failed m4=Offline');
-      assert.match(
-        message!,
-        /^m3 failed: rolled back to 0\.3\.0-\w+, because 0\.8\.9-\w+ is broken: .*no such feature/,
-      );
+      assert.ok(message!.startsWith(`m3 failed: rolled back to ${release.version}-`), message);
+      assert.match(message!, /, because 0\.8\.9-\w+ is broken: .*no such feature/);
       progress.print(await workers());
       assert.deepEqual([plain, canary].map(selectedOn), [old, old]);
       await eventually(() => runClient(hub, 'exec', pod, '--', 'true'));

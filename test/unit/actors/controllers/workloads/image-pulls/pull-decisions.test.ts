@@ -74,7 +74,7 @@ test('slots go to the pods that have waited longest, and a site gets at most a t
 const inNamespace = (namespace: string, puller: Puller): Puller => ({ ...puller, pod: { ...puller.pod, namespace } });
 
 test('a namespace with many slow pulls leaves slots to another, in the fleet and in each site', (t) => {
-  const crowd = [...'abcdefghijklmnopqrst'].map((site) => inNamespace('slow', aPuller(`${site}1`, 'waiting')));
+  const crowd = 'abcdefghijklmnopqrst'.split('').map((site) => inNamespace('slow', aPuller(`${site}1`, 'waiting')));
   t.is(granted(crowd, 10).length, 9);
   const holding = crowd.map((puller, index): Puller => (index < 9 ? { ...puller, phase: 'pulling' } : puller));
   t.deepEqual(granted([...holding, inNamespace('shop', aPuller('a2', 'waiting', 5))], 10), ['a2']);
@@ -88,6 +88,14 @@ test('namespaces take turns, however long the pods of one have waited', (t) => {
 test('a node that reports all its pods as pulling does not stop the pulls of other sites', (t) => {
   const claimed = Array.from({ length: 110 }, (_, index) => aPuller(`a${index}`, 'pulling'));
   t.deepEqual(granted([...claimed, aPuller('b', 'waiting')], 50), ['b']);
+});
+
+test('a team that gives slots to its own pods stops no other namespace, at any site', (t) => {
+  const forged = 'abcdefghijkl'
+    .split('')
+    .flatMap((site) => Array.from({ length: 20 }, (_, index) => aPuller(`${site}${index}`, 'pulling')))
+    .map((puller) => inNamespace('team', puller));
+  t.deepEqual(granted([...forged, inNamespace('shop', aPuller('a99', 'waiting'))], 50), ['a99']);
 });
 
 test('a slow pull stops counting when its slot expires', (t) => {
