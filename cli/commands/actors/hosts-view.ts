@@ -51,10 +51,9 @@ const hostHead = [
 function hostRow(report: HostReport): string[] {
   const shards = report.types.flatMap((type) => type.shards);
   const actors = shards.reduce((sum, shard) => sum + shard.actors, 0);
-  const waiting = shards.reduce((sum, shard) => sum + shard.waiting, 0);
-  const { host, upMs, commitsPerSecond, commits, claimed, leasesLost } = report;
+  const { host, upMs, pending, commitsPerSecond, commits, claimed, leasesLost } = report;
   return [host, leaseText(report), ageText(upMs)].concat(
-    [shards.length, actors, waiting, commitsPerSecond, commits, claimed, leasesLost].map(String),
+    [shards.length, actors, pending, commitsPerSecond, commits, claimed, leasesLost].map(String),
   );
 }
 

@@ -48,7 +48,7 @@ const simulated: readonly Rule[] = [
 ];
 
 const tested: readonly Rule[] = [
-  ['a run is complete without a claim', 'controller/claim-snapshots', "outcome.result === 'Failed'", 'false'],
+  ['a run is complete without a claim', 'controller/claim-snapshots', "outcome.result !== 'Failed'", 'true'],
   ['a volume stays on a lost new node', PHASES, 'await this.#objects.switchBack(other)', 'void other'],
   [
     'a restored cluster writes to the target',

@@ -12,7 +12,7 @@ import { eventually } from '../../../harness/deadlines.js';
 import { makeServerImages } from '../../../harness/fixtures/server-images.js';
 import { installCommand, promptedCommandsOf } from '../../../harness/manual.js';
 import { provideEtcd, provideRestic } from '../../../harness/programs/backup-programs.js';
-import { S3Server } from './s3-server.js';
+import { S3Server } from '../../../harness/programs/s3-server.js';
 
 export const RESTORE_PAGE = 'operations/restore.md';
 const HOME = 'var/lib/operator';

@@ -17,7 +17,7 @@ import { ForegroundClock } from '../../../../runtime/process/clock.js';
 import type { RepositoryAccess } from '../../../../schemas/messages/backup-jobs.js';
 import { skipIf } from '../../../harness/skip-if.js';
 import { provideRestic, whyNoBackupCheck } from '../../../harness/programs/backup-programs.js';
-import { S3Server } from './s3-server.js';
+import { S3Server } from '../../../harness/programs/s3-server.js';
 import { startSftpServer } from './sftp-server.js';
 
 const check = skipIf(whyNoBackupCheck, test.serial);

@@ -18,7 +18,7 @@ import { create, cutPower, kubeconfigOf, runClient, sees } from '../../../harnes
 import { provideEtcd, provideRestic, whyNoBackupCheck } from '../../../harness/programs/backup-programs.js';
 import { launchChromium } from '../../../harness/programs/chromium.js';
 import { skipIf } from '../../../harness/skip-if.js';
-import { S3Server } from '../../applications/backups/s3-server.js';
+import { S3Server } from '../../../harness/programs/s3-server.js';
 import { application, openShop, SITE_ADDRESS } from '../edge-fleets/healing-shop.js';
 import { webPodSpec } from '../edge-fleets/web-workloads.js';
 

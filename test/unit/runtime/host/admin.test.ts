@@ -41,7 +41,7 @@ async function aHost(moreTypes: readonly string[] = []) {
     run: () => ({
       start: async () => void made.controllers++,
       stop: () => {},
-      stats: () => [{ name: 'job-controller', depth: 3, backlog: 1, runs: 9, lastError: 'default/a: no' }],
+      stats: () => [{ name: 'job-controller', depth: 5, backlog: 3, runs: 9, lastError: 'default/a: no' }],
     }),
   });
   await controllers.open('controller-job-controller');

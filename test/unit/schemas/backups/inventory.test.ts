@@ -100,7 +100,7 @@ test('the hub does not promise to back up a federated claim', (t) => {
   ];
   const statesIn = (metadata: object) =>
     statesOf({ claims, namespaces: [anObject('Namespace', 'shop', {}, metadata)] });
-  t.deepEqual(statesIn({}), ['sent Pending', 'kept Pending']);
-  t.deepEqual(statesIn({ labels }), ['sent Uncovered', 'kept Pending']);
-  t.deepEqual(statesIn({ labels, annotations: { [ACCEPT]: '*' } }), ['sent Accepted', 'kept Pending']);
+  t.deepEqual(statesIn({}), ['sent Empty', 'kept Empty']);
+  t.deepEqual(statesIn({ labels }), ['sent Uncovered', 'kept Empty']);
+  t.deepEqual(statesIn({ labels, annotations: { [ACCEPT]: '*' } }), ['sent Accepted', 'kept Empty']);
 });

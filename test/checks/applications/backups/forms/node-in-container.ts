@@ -6,7 +6,7 @@ import { noUpstream } from '../../../../harness/cluster/troupe-process.js';
 import type { PlatformContext } from '../../../../harness/platforms/platform.js';
 import { startUserMachine, type User } from '../../../../harness/platforms/user-machine.js';
 import { provideRestic } from '../../../../harness/programs/backup-programs.js';
-import { S3Server } from '../s3-server.js';
+import { S3Server } from '../../../../harness/programs/s3-server.js';
 import { startSftpServer } from '../sftp-server.js';
 import { Shop } from './shop.js';
 

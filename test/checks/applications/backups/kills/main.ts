@@ -16,7 +16,7 @@ import { until } from '../../../../harness/deadlines.js';
 import { lastLogLines, mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
 import { clientOf, create, sees } from '../../../../harness/lab/scenario.js';
 import { provideEtcd, provideRestic } from '../../../../harness/programs/backup-programs.js';
-import { S3Server } from '../s3-server.js';
+import { S3Server } from '../../../../harness/programs/s3-server.js';
 import { DEADLINE_MS, type Operation, Operations, RECOVERY_FILE } from './operations.js';
 import { bytesWrittenBy, findBelow, isFrozen, killAll } from './processes.js';
 import { WRITER, WRITER_COMMAND } from './writer.js';

@@ -15,7 +15,7 @@ import { runTroupe } from '../../../../harness/cluster/troupe-process.js';
 import { until } from '../../../../harness/deadlines.js';
 import type { PlatformContext } from '../../../../harness/platforms/platform.js';
 import { provideRestic } from '../../../../harness/programs/backup-programs.js';
-import { S3Server } from '../s3-server.js';
+import { S3Server } from '../../../../harness/programs/s3-server.js';
 import { type Machine, type MachineKind, startMachine } from './machines.js';
 import { podOf, PRELUDE, type Workload } from './workloads.js';
 

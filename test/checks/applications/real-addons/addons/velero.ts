@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { routerAddress } from '../../../../../tools/lab/addresses.js';
-import { S3Server } from '../../backups/s3-server.js';
+import { S3Server } from '../../../../harness/programs/s3-server.js';
 import { buildGoProgram } from '../../../../harness/programs/build-go-program.js';
 import type { KubectlSession } from '../../../../harness/cluster/kubectl-session.js';
 import { AddonLab, installManifests, patiently, waitFor } from '../../../../harness/addons/addon-lab.js';

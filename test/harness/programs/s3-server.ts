@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePort } from '../../../harness/cluster/nats-server.js';
-import { provideWeed } from '../../../harness/programs/backup-programs.js';
+import { freePort } from '../cluster/nats-server.js';
+import { provideWeed } from './backup-programs.js';
 
 export interface S3Options {
   /** The S3 API's address: the loopback address, or one in the network namespace that `entering` enters. */
