@@ -39,7 +39,7 @@ const PINNED_SHA256: Readonly<Record<string, string>> = {
   'linux-arm64': '1188daded239bccb5952a01d2ad33e77a0d3dc34f9d9fc1e7fdda618d44938ef',
 };
 const OFFICIAL_SITE = `https://github.com/restic/restic/releases/download/v${RESTIC_VERSION}`;
-/** The executable has 30 MB. */
+/** The executable has up to 50 MB. */
 const EXECUTABLE_BYTES_MAX = 100 * 1024 * 1024;
 
 const urlOf = (environment = process.env): URL =>
