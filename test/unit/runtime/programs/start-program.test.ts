@@ -14,7 +14,8 @@ onLinux('no program inherits a descriptor of a store, also of one that opens aft
   await runProgram('true', []);
   const { end } = await openLmdb({});
   t.teardown(end);
-  t.regex(await runProgram('ls', listing(process.pid)), /data\.mdb/);
+  // This process closes the child's pipes meanwhile, and ls fails if a descriptor vanishes.
+  t.regex(await runProgram('sh', ['-c', 'ls "$@" || true', 'sh', ...listing(process.pid)]), /data\.mdb/);
   await t.throwsAsync(runProgram('/missing', []), { code: 'ENOENT' });
   const outputs = [
     await runProgram('ls', listing('self')),
