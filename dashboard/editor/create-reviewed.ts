@@ -14,7 +14,7 @@ export interface Creation {
   readonly manifest: Manifest;
   readonly kind: Kind;
   readonly namespace: string | undefined;
-  /** Of the collection. */
+  /** The API path to which the object is posted. */
   readonly path: string;
   /** The result of the dry run, if there could be one. */
   readonly reviewed?: KubeObject;

@@ -22,7 +22,7 @@ const OWNER_REASONS: readonly ProblemReason[] = [
 export function specFixOf(ownerKind: string, reason: ProblemReason): 'edit' | 'recreate' | undefined {
   if (OWNER_REASONS.includes(reason)) return 'edit';
   if (!POD_REASONS.includes(reason)) return undefined;
-  // Of a pod's fields, only the images can be changed.
+  // A pod's spec is immutable, except for its images.
   const isImmutable = ownerKind === 'Job' || (ownerKind === 'Pod' && reason !== 'ImagePullFailed');
   if (!isImmutable) return 'edit';
   // The cause may also be a lost node or a readiness gate, for which deleting the object would be bad advice.

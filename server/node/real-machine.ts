@@ -95,7 +95,7 @@ export async function startRealMachine(
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const reservedPorts = reservedPortsOf(deps);
   const hostPorts = await openHostPorts(deps, network, reservedPorts);
-  // In a shared cluster, whoever may create a Service could take the loopback ports of every node's servers.
+  // In a multi-node cluster, any user who can create a Service could otherwise take loopback ports on every node.
   const relaysPublishedPorts = network !== undefined && !deps.isMultiNode && !inContainer;
   const { exporter, ...agentFeatures } = await openNodeParts({
     ...deps,

@@ -45,7 +45,7 @@ asRoot("the working directory's cluster is refused if another user has a file in
   t.is(findCluster({ data: '.troupe' })?.data, `${root}/a/b/.troupe`);
 });
 
-test.serial("a directory in any kind of a pod's volume is passed over, whoever owns it", (t) => {
+test.serial('a directory in any kind of pod volume is skipped, regardless of its owner', (t) => {
   const volumes = ['pods', claimedVolumes, unclaimedVolumes, imageVolumes].map((kind) => `.troupe/${kind}/data`);
   const planted = volumes.flatMap((volume) => [`${volume}/.troupe/cluster-id`, `${volume}/src/file`]);
   const root = enterTree(t, ['.troupe/cluster-id', ...planted]);

@@ -55,7 +55,7 @@ export function planSlots(pullers: readonly Puller[], limit: number, nowMs: numb
   };
 }
 
-/** Who holds the slots, by site and by namespace. */
+/** Counts the occupied slots by site and by namespace. */
 class Slots {
   readonly #bySite = new Map<string | undefined, Puller[]>();
   readonly #byNamespace = new Map<string, number>();

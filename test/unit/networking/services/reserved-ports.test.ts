@@ -122,7 +122,7 @@ test("a pod does not get a stopped server's port as its host port", async (t) =>
   await t.throwsAsync(hostPorts.assertFree([port]), { message: /^hostPort 7443\/TCP: Troupe reserves this port/ });
 });
 
-test("a control-plane node's agent is told the port of the team's dashboard", (t) => {
+test("a control-plane node's agent receives the team dashboard's port", (t) => {
   const fleet = { nonVoting: { address: '10.0.0.1' } } as Fleet;
   const reservedWith = (flags: Record<string, string[]>): string | undefined =>
     reserveDashboard(fleet, { flags, files: {} })[0]?.split('=')[1];
