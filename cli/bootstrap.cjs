@@ -26,6 +26,7 @@ const bundled = [
   'features',
   'fleet',
   'gateway',
+  'migrations',
   'networking',
   'node-agent',
   'runtime',

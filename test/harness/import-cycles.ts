@@ -1,6 +1,6 @@
 /** Finds cycles of run-time imports. Imports of types are erased by the compiler and do not count. */
 import path from 'node:path';
-import { importsOf, SERVER_LIBRARIES, type SourceFile } from './source-rules.js';
+import { importsOf, SERVER_LIBRARIES, servedPathOf, type SourceFile } from './source-rules.js';
 
 type Import = readonly [from: string, to: string];
 
@@ -10,7 +10,7 @@ export const fileCycles = (files: readonly SourceFile[]): string[] => findCycles
 export function directoryCycles(files: readonly SourceFile[]): string[] {
   const imports = runtimeImports(files).flatMap((ends): Import[] => {
     const [from = [], to = []] = ends.map((file) =>
-      path.posix.dirname(file.replace(SERVER_LIBRARIES, 'server libraries/$1/')).split('/'),
+      path.posix.dirname(servedPathOf(file).replace(SERVER_LIBRARIES, 'server libraries/$1/')).split('/'),
     );
     const depth = 1 + from.findIndex((name, i) => name !== to[i]);
     return depth === 0 || depth > to.length ? [] : [[from.slice(0, depth).join('/'), to.slice(0, depth).join('/')]];

@@ -16,7 +16,8 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const product = [...foundation, ...components, 'sdk', 'client', 'compose', 'features', 'server', 'fleet', 'cli'];
+const upperLayers = ['sdk', 'client', 'compose', 'features', 'migrations', 'server', 'fleet', 'cli'];
+const product = [...foundation, ...components, ...upperLayers];
 const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
@@ -30,8 +31,9 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(components.map((name) => [name, foundation])),
   sdk: ['schemas', 'runtime', 'client'],
   features: [...foundation, ...components, 'client'],
-  server: [...foundation, ...components, 'client'],
-  fleet: [...foundation, ...components, 'client', 'server'],
+  migrations: foundation,
+  server: [...foundation, ...components, 'client', 'migrations'],
+  fleet: [...foundation, ...components, 'client', 'migrations', 'server'],
   simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
   cli: [...product, 'simulator'],
   tools: product,
@@ -58,7 +60,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|admission|actors|runtime|gateway|features|client\/transport|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|networking|migrations|admission|actors|runtime|gateway|features|client\/transport|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters =
   /^(client\/transport\/api-connections|runtime\/(process|programs)\/|gateway\/(http|streams)\/|features\/(helm\/runner\/|backups\/restic\/(find-restic|target-connection)|manifests\/|federation\/membership\/built-in-agent))/;
@@ -74,12 +76,16 @@ export function sourceFiles(): SourceFile[] {
   });
 }
 
+/** A reader of old data follows the rules of the directory that it serves: `migrations/readers/fleet/` is `fleet/`. */
+export const servedPathOf = (name: string): string => name.replace(/^migrations\/readers\//, '');
+
 /** Returns a message for each forbidden import. */
 export function brokenArrows(file: SourceFile): string[] {
+  const from = servedPathOf(file.name);
   return importsOf(file.text).flatMap((target) => {
     const why = target.startsWith('.')
-      ? whyNotOurs(file.name, path.posix.join(path.posix.dirname(file.name), target))
-      : whyNotPackage(file.name, target);
+      ? whyNotOurs(from, servedPathOf(path.posix.join(path.posix.dirname(file.name), target)))
+      : whyNotPackage(from, target);
     return why ? [`${file.name} imports ${target}: ${why}`] : [];
   });
 }
@@ -116,7 +122,8 @@ function whyNotPackage(from: string, target: string): string | undefined {
 
 /** Lists each use of time, randomness or the environment that bypasses the ports, with its line number. */
 export function unportedUses({ name, text }: SourceFile): string[] {
-  if (!portRooms.test(name) || adapters.test(name)) return [];
+  const servedPath = servedPathOf(name);
+  if (!portRooms.test(servedPath) || adapters.test(servedPath)) return [];
   const lines = withoutComments(text).split('\n');
   return lines.flatMap((line, i) => {
     const found = pastThePorts.exec(line);

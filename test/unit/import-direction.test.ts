@@ -62,7 +62,8 @@ test('the agent and the control plane name Docker in no message outside its driv
 });
 
 /** The directories whose code runs beside an open store, or in a fleet's supervisor. */
-const SERVERS = /^(schemas|networking|bus|runtime|admission|actors|node-agent|gateway|client|features|server|fleet)\//;
+const SERVERS =
+  /^(schemas|networking|bus|runtime|admission|actors|node-agent|gateway|client|features|migrations|server|fleet)\//;
 
 test('the servers start programs only through runtime/programs', (t) => {
   const importers = files.filter(
@@ -124,6 +125,16 @@ test('a feature may be imported by the list and by commands, but not by the core
   t.true(mayImport('features/helm/a.ts', 'server/process/x.js'));
   t.false(mayImport('features/helm/a.ts', 'server/wiring/x.js'));
   t.false(mayImport('server/process/a.ts', 'server/features.js'));
+});
+
+test('a reader of old data may import, and be imported by, the same directories as the one that it serves', (t) => {
+  const mayImport = (name: string, target: string): boolean =>
+    brokenArrows({ name, text: `import './${path.posix.relative(path.posix.dirname(name), target)}';` }).length === 0;
+  t.true(mayImport('schemas/a.ts', 'migrations/readers/schemas/x.js'));
+  t.true(mayImport('migrations/readers/fleet/a.ts', 'server/x.js'));
+  t.false(mayImport('schemas/a.ts', 'migrations/readers/fleet/x.js'));
+  t.false(mayImport('migrations/readers/schemas/a.ts', 'runtime/x.js'));
+  t.false(mayImport('runtime/a.ts', 'migrations/steps/x.js'));
 });
 
 test('every imported package is a direct dependency', (t) => {
