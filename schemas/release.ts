@@ -6,6 +6,8 @@
  * Processes that report no format use format 1. In format 2 the API can have two CAs at once; format 1 processes would
  * trust only one of them. Formats 3 and 4 spread work over processes in ways that earlier ones cannot take part in.
  */
+import { isOlder } from './release-order.js';
+
 export interface Release {
   /** The version in package.json. */
   readonly version: string;
@@ -19,6 +21,14 @@ export interface Release {
 }
 
 export const release: Release = { version: '0.4.0', format: 4, formatOldest: 1 };
+
+/** A release runs beside the one before it, and no older one. Raise this with each minor version. */
+export const OLDEST_PEER = '0.3.0';
+
+/** A process that reports no version, or something else in its place, is not supported. */
+export function isSupportedPeer(version: string | undefined): boolean {
+  return version !== undefined && /^\d+\.\d+\.\d+/.test(version) && !isOlder(version, OLDEST_PEER);
+}
 
 export const USER_AGENT = `troupe/${release.version}`;
 

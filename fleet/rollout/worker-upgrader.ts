@@ -3,7 +3,7 @@ import { release } from '../../schemas/release.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
-import { isOlder } from '../versions/version-order.js';
+import { isOlder } from '../../schemas/release-order.js';
 import { downloadPart, removePackages, storedBytes } from './download-part.js';
 import { installPackage, megabytes } from './install-package.js';
 import { type PackageManifest, type PackagePart, partFile, verifyManifest } from './package-manifest.js';

@@ -10,7 +10,7 @@ import { FleetDirectory } from '../state/fleet-directory.js';
 import { finishInterruptedRestart, prepareRestart } from '../maintenance/planned-restart.js';
 import { readUpgradeState } from '../rollout/upgrade-state.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
-import { isOlder } from '../versions/version-order.js';
+import { isOlder } from '../../schemas/release-order.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
 import { assertSupportsSettings } from '../supervisor/settings-support.js';
 
