@@ -1,21 +1,37 @@
 /** The client of commands: it connects with a kubeconfig, and words its errors as kubectl does. */
 import type { IncomingMessage } from 'node:http';
 import { StatusError } from '../schemas/errors.js';
+import type { KubeObject } from '../schemas/meta/object.js';
 import { assertSelfContained } from './kubeconfig/assert-self-contained.js';
 import { chooseServer } from './kubeconfig/choose-server.js';
 import { kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
 import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
 import { isNamedKubeconfig, requireKubeconfig } from './kubeconfig-files.js';
+import { listInPages } from './list-in-pages.js';
 import { startCommand } from './start-command.js';
 import { ConnectionError } from './transport/api-connections.js';
 import { ApiRequests, type HttpCall, type RequestSettings } from './transport/api-requests.js';
+import { PAGE_ITEMS } from './transport/read-pages.js';
 import { printWarning } from './warnings.js';
-import { ServerError, type Status } from './server-error.js';
+import { ignoring, ServerError, type Status } from './server-error.js';
 
 export { ServerError, type Status };
 
 export interface Call extends HttpCall {
   readonly query?: Readonly<Record<string, string | readonly string[] | undefined>>;
+}
+
+export interface ListCall extends Call {
+  /** The default is 500. */
+  readonly pageItems?: number;
+}
+
+/** The fields of Kubernetes' DeleteOptions that commands use. */
+export interface DeleteOptions {
+  readonly preconditions?: { readonly uid?: string | undefined; readonly resourceVersion?: string | undefined };
+  readonly propagationPolicy?: 'Foreground' | 'Background' | 'Orphan';
+  readonly gracePeriodSeconds?: number;
+  readonly dryRun?: readonly ['All'];
 }
 
 export interface ConnectOptions {
@@ -83,6 +99,36 @@ export class ClusterClient {
 
   get<T>(where: string, query?: Call['query']): Promise<T> {
     return this.json<T>('GET', where, { query });
+  }
+
+  /** Resolves with undefined if the object, or its type, does not exist. */
+  find<T = KubeObject>(where: string, call?: Call): Promise<T | undefined> {
+    return this.json<T>('GET', where, call).catch(ignoring(404));
+  }
+
+  /** Reads a collection in pages. The items of a built-in kind have no `apiVersion` and `kind`. */
+  list<T = KubeObject>(where: string, query?: Call['query'], call: ListCall = {}): Promise<T[]> {
+    return Array.fromAsync(this.listEach<T>(where, query, call));
+  }
+
+  /** Like `list`, but holds only one page at a time. */
+  listEach<T = KubeObject>(where: string, query?: Call['query'], call: ListCall = {}): AsyncGenerator<T> {
+    const { pageItems = PAGE_ITEMS, ...rest } = call;
+    return listInPages<T>((token) =>
+      this.json('GET', where, { ...rest, query: { ...query, limit: String(pageItems), continue: token } }),
+    );
+  }
+
+  /**
+   * Deletes an object, and does not wait for its finalizers. Resolves with false if it was already gone, which includes
+   * that another object has its name if the uid is the only precondition. Another failed precondition throws a 409.
+   */
+  async remove(where: string, options?: DeleteOptions, call?: Call): Promise<boolean> {
+    const { uid, resourceVersion } = options?.preconditions ?? {};
+    const goneCodes = uid !== undefined && resourceVersion === undefined ? [404, 409] : [404];
+    const body = options && { kind: 'DeleteOptions', apiVersion: 'v1', ...options };
+    const deleted = this.json('DELETE', where, { ...call, body }).then(() => true);
+    return (await deleted.catch(ignoring(...goneCodes))) ?? false;
   }
 
   /** Returns the response as a stream. By default there is no timeout. With one, the request is sent only once. */

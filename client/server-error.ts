@@ -16,3 +16,13 @@ export class ServerError extends Error {
     super(`Error from server${status.reason ? ` (${status.reason})` : ''}: ${status.message ?? `code ${status.code}`}`);
   }
 }
+
+export const hasCode = (error: unknown, ...codes: readonly number[]): error is ServerError =>
+  error instanceof ServerError && codes.includes(error.status.code ?? 0);
+
+/** Returns a rejection handler that yields undefined for these status codes. */
+export const ignoring =
+  (...codes: readonly number[]) =>
+  (error: unknown): undefined => {
+    if (!hasCode(error, ...codes)) throw error;
+  };

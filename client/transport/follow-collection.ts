@@ -4,8 +4,8 @@ import { BackOff } from '../../schemas/back-off.js';
 import { type Status, StatusError } from '../../schemas/errors.js';
 import { keyOfObject, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
 import type { ApiTransport, WatchEvent } from './api-transport.js';
+import { PAGE_ITEMS, type Page, readPages } from './read-pages.js';
 
-const PAGE_ITEMS = 500;
 const WATCH_SECONDS = 300;
 const RETRY_FIRST_MS = 200;
 const RETRY_MAX_MS = 15_000;
@@ -39,26 +39,22 @@ interface Listed {
   readonly resourceVersion: string;
 }
 
-interface List {
-  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
-  readonly items: readonly KubeObject[] | null;
-}
-
+/** Returns a consistent list, from whose version a watch can start. Rejects if a continue token expires. */
 export async function listCollection(
   requests: ApiTransport,
   { path, apiVersion, kind }: Collection,
   signal?: AbortSignal,
-) {
+): Promise<{ items: KubeObject[]; resourceVersion: string }> {
+  const read = (token = ''): Promise<Page<KubeObject>> =>
+    requests.json('GET', `${path}limit=${PAGE_ITEMS}&continue=${encodeURIComponent(token)}`, { signal });
   const items: KubeObject[] = [];
-  for (let next = ''; ;) {
-    const page = await requests.json<List>('GET', `${path}limit=${PAGE_ITEMS}&continue=${encodeURIComponent(next)}`, {
-      signal,
-    });
+  let resourceVersion = '';
+  for await (const page of readPages(read)) {
     // The items of a built-in kind's list do not name their kind.
     for (const item of page.items ?? []) items.push({ ...item, apiVersion, kind });
-    if (!page.metadata.continue) return { items, resourceVersion: page.metadata.resourceVersion };
-    next = page.metadata.continue;
+    resourceVersion = page.metadata?.resourceVersion ?? '';
   }
+  return { items, resourceVersion };
 }
 
 /**

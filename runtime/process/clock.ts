@@ -31,16 +31,29 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
   });
 }
 
-/** Resolves with the first truthy result of `check`, or with undefined if there is none within `deadlineMs`. */
+export interface Polling {
+  /** Counted from the start of the first check. */
+  readonly deadlineMs: number;
+  /** The pause between two checks. A function is called for each pause, so that it can back off. */
+  readonly intervalMs: number | (() => number);
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Resolves with the first truthy result of `check`, or with undefined if there is none within `deadlineMs`. Rejects
+ * with the signal's reason instead of pausing once `signal` has aborted.
+ */
 export async function pollUntil<T>(
   clock: Clock,
-  { deadlineMs, intervalMs }: { readonly deadlineMs: number; readonly intervalMs: number },
+  { deadlineMs, intervalMs, signal }: Polling,
   check: () => T | Promise<T>,
 ): Promise<T | undefined> {
-  for (const endMs = clock.monotonic() + deadlineMs; ; await sleep(clock, intervalMs)) {
+  const endMs = clock.monotonic() + deadlineMs;
+  for (;;) {
     const result = await check();
     if (result) return result;
     if (clock.monotonic() >= endMs) return undefined;
+    await sleep(clock, typeof intervalMs === 'number' ? intervalMs : intervalMs(), signal);
   }
 }
 
