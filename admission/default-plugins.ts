@@ -12,7 +12,6 @@ import { ObjectLookup } from '../runtime/writes/object-lookup.js';
 import { ObjectAsks } from '../runtime/writes/object-asks.js';
 import type { AdmissionPlugin } from '../runtime/writes/admission-plugin.js';
 import type { PluginSelection } from './plugin-selection.js';
-import { PluginDryRun } from './plugin-dry-run.js';
 import { certificateRequester } from './plugins/certificate-requester.js';
 import { certificateSubjectRestriction } from './plugins/certificate-subject-restriction.js';
 import { defaultIngressClass } from './plugins/default-ingress-class.js';
@@ -24,6 +23,7 @@ import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
+import { keepEnforcedAnnotation } from './plugins/keep-enforced-annotation.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
 import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
@@ -47,8 +47,6 @@ import { unenforcedPolicyWarning } from './plugins/unenforced-policy-warning.js'
 import { taintNodesByCondition } from './plugins/taint-nodes-by-condition.js';
 import { validatingAdmissionPolicy } from './plugins/validating-admission-policy.js';
 import { validatingAdmissionWebhook } from './plugins/validating-admission-webhook.js';
-import { whenEnforced } from './plugins/when-enforced.js';
-import type { DenialReport } from '../runtime/writes/denial-report.js';
 import type { Asks } from '../runtime/writes/resource-client.js';
 import type { StaticManifests } from './admission-objects.js';
 import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
@@ -70,8 +68,6 @@ export interface PluginDependencies extends Contained {
   readonly choice?: PluginSelection | undefined;
   /** Calls a webhook. */
   readonly post: PostJson;
-  /** Records what would be denied in a cluster that does not enforce limits and policies yet. */
-  readonly denials?: DenialReport;
 }
 
 /** Creates a feature's plugins, by their position. */
@@ -88,25 +84,23 @@ export function defaultPlugins(
   const lookup = new ObjectLookup(caches);
   const asks = new ObjectAsks({ directory, random, mayRetransmit: false }, 'system');
   const webhooks = new WebhookCaller(deps);
-  const rehearsal = deps.denials && new PluginDryRun(deps.denials);
-  const enforced = (plugin: AdmissionPlugin) => whenEnforced(lookup, plugin, rehearsal);
   /** The objects from files run first, in a plugin of their own, which no write to the API can turn off. */
   const external = (create: (manifests?: StaticManifests) => AdmissionPlugin): AdmissionPlugin[] => {
     const fromFiles = choice?.manifests && create(choice.manifests);
-    return [...(fromFiles ? [{ ...fromFiles, name: `Static${fromFiles.name}` }] : []), enforced(create())];
+    return [...(fromFiles ? [{ ...fromFiles, name: `Static${fromFiles.name}` }] : []), create()];
   };
   const policyDeps = { lookup, kinds, authorizer, turn, containment };
   const added = ofFeatures.map((add) => add({ ...deps, lookup }));
   const all = [
     namespaceLifecycle,
     ...added.flatMap(({ afterNamespaceLifecycle = [] }) => afterNamespaceLifecycle),
-    enforced(limitRanger(caches)),
+    limitRanger(caches),
     certificateRequester,
     ...added.flatMap(({ beforeServiceAccount = [] }) => beforeServiceAccount),
     serviceAccountPlugin(lookup, clock, random),
-    enforced(nodeRestriction(lookup, authorizer)),
+    nodeRestriction(lookup, authorizer),
     taintNodesByCondition,
-    enforced(podSecurity(caches, clock, choice?.podSecurity)),
+    podSecurity(caches, clock, choice?.podSecurity),
     priorityPlugin(lookup),
     defaultPriorityClass(lookup),
     defaultTolerationSeconds,
@@ -130,13 +124,14 @@ export function defaultPlugins(
     droppedSourceWarning,
     ...external((manifests) => mutatingAdmissionPolicy(caches, policyDeps, manifests)),
     ...external((manifests) => mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
+    keepEnforcedAnnotation,
     ...external((manifests) => validatingAdmissionPolicy(caches, policyDeps, manifests)),
     ...external((manifests) => validatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),
     claimDeletionCause(lookup),
     storedVersionsPlugin(caches),
-    enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),
+    resourceQuotaPlugin(caches, asks, choice?.limitedResources),
   ];
   return choice?.arrange(all, { lookup, kinds, clock, authorizer }) ?? all;
 }

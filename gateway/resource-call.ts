@@ -10,6 +10,7 @@ import type { Turn } from '../runtime/process/turn.js';
 import type { UsageReader } from '../runtime/usage/usage-reader.js';
 import type { ResourceCache, ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { HostClockOffset } from '../schemas/clock-offset.js';
+import type { UnsupportedHost } from '../schemas/messages/hosts.js';
 import type { AnonymousRules } from '../schemas/access/read-authentication.js';
 import type { ErrorSubject } from '../schemas/errors.js';
 import type { KindDefinition } from '../schemas/kinds/kind.js';
@@ -80,6 +81,8 @@ export interface GatewayDependencies extends Contained {
   readonly findHostFailure?: (() => string | undefined | Promise<string | undefined>) | undefined;
   /** Returns the hosts whose clocks differ from this gateway's. */
   readonly findClockOffsets?: (() => readonly HostClockOffset[]) | undefined;
+  /** Returns the running hosts that are too old for this gateway. */
+  readonly findUnsupportedHosts?: (() => readonly UnsupportedHost[]) | undefined;
   /** GET /troupe/v1/findings; 404 without. */
   readonly readSecuritySettings?: (() => Promise<SecuritySettings>) | undefined;
   /** Reaches hosts for `/troupe/v1/hosts`, `actors` and `faults`; 404 without. */

@@ -388,20 +388,3 @@ export const access = {
    */
   permissionsGrantedMax: 10_000,
 } as const;
-
-/** The report of requests that access rules would deny, in a cluster that doesn't enforce them. */
-export const accessReport = {
-  /** Distinct denials tracked per process. At 250 bytes each, they fit into one object. */
-  rowsMax: 1_000,
-  /** Maximum length of an admission plugin's denial message. */
-  reasonLengthMax: 160,
-  /**
-   * Concurrent report-only admission checks, which run alongside writes. This bounds the memory held by a hanging
-   * webhook.
-   */
-  dryRunsMax: 16,
-  /** Delay before a new row is written, so that rows are batched. */
-  newRowMs: 2_000,
-  /** Delay before a changed count alone is written, because busy clients repeat the same requests. */
-  recountMs: 60_000,
-} as const;

@@ -2,9 +2,6 @@
  * Describes this version of Troupe and its compatibility with others. A format numbers the way in which hosts and
  * gateways store and exchange data. The cluster records its current format, every process uses that format, and only
  * `troupe upgrade finish` changes it.
- *
- * Processes that report no format use format 1. In format 2 the API can have two CAs at once; format 1 processes would
- * trust only one of them. Formats 3 and 4 spread work over processes in ways that earlier ones cannot take part in.
  */
 import { isOlder } from './release-order.js';
 
@@ -14,8 +11,8 @@ export interface Release {
   /** The newest supported format, which new clusters use. */
   readonly format: number;
   /**
-   * The oldest supported format. Every later version must open stored data, so increase this only together with a
-   * tested migration.
+   * The oldest format that this version opens, with the steps in `migrations/`. Every later version must open all
+   * stored data, so it stays 1.
    */
   readonly formatOldest: number;
 }
@@ -30,16 +27,16 @@ export function isSupportedPeer(version: string | undefined): boolean {
   return version !== undefined && /^\d+\.\d+\.\d+/.test(version) && !isOlder(version, OLDEST_PEER);
 }
 
+/** `processes` are hosts and gateways, such as `host m1`. */
+export function describeUnsupportedPeers(processes: readonly string[]): string {
+  const names = processes.join(', ');
+  return `Troupe ${release.version} cannot run beside a version before ${OLDEST_PEER} (${names}): upgrade all hosts and gateways to ${OLDEST_PEER} first`;
+}
+
 export const USER_AGENT = `troupe/${release.version}`;
 
 /** Extracts the release from the version that a node or the API reports, such as `v1.37.0+troupe.0.4.0`. */
 export const troupeVersionIn = (gitVersion = ''): string | undefined => /\+troupe\.(.+)/.exec(gitVersion)?.[1];
-
-/** The first format with sharded controllers, routed changes and several Redis servers. */
-export const SCALE_OUT_FORMAT = 3;
-
-/** The first format in which a namespace's workloads stay on one host, and hosts exchange summaries of pods. */
-export const NAMESPACE_FORMAT = 4;
 
 export const DEFAULT_FORMAT = 1;
 

@@ -26,7 +26,6 @@ async function mayUseSigner({ spec, metadata }: Pod, signerName: string, { reque
     subresource: undefined,
     namespace: metadata.namespace,
     name: spec.serviceAccountName,
-    isQuestion: true,
   });
   return allowed;
 }

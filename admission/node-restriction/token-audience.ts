@@ -34,7 +34,6 @@ export async function checkTokenAudience(
     subresource: undefined,
     namespace,
     name,
-    isQuestion: true,
   });
   if (allowed) return undefined;
   return `audience "${audience}" not found in pod spec volume, ${username} is not authorized to request tokens for this audience`;

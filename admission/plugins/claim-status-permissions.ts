@@ -50,8 +50,7 @@ export const claimStatusPermissions = (authorizer: AdmissionAuthorizer): Admissi
       asked: Pick<AccessQuestion, 'subresource' | 'namespace' | 'name'>,
     ) => {
       const question = { group, version, resource, ...asked, user: { name: username, uid, groups, extra } };
-      for (const verb of verbs)
-        if ((await authorizer.authorize({ ...question, verb, isQuestion: true })).allowed) return;
+      for (const verb of verbs) if ((await authorizer.authorize({ ...question, verb })).allowed) return;
       const permission = `resource="${resource}/${asked.subresource}", verb="${verbs.join('" or "')}"`;
       const action = `${verbs.at(-VERBS.length)} resource "${resource}/${asked.subresource}"`;
       const denial = `${resource}.${group} is forbidden: User ${JSON.stringify(username)} cannot ${action}`;

@@ -29,7 +29,6 @@ export const backupRules = (authorizer: AdmissionAuthorizer): AdmissionPlugin =>
       subresource: undefined,
       namespace: undefined,
       name: undefined,
-      isQuestion: true,
     });
     const reason = `User "${username}" must be allowed to update persistentvolumes to choose a volume's node`;
     if (!allowed) throw new ForbiddenError({ group, resource: plural, name }, reason);

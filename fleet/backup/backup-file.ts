@@ -26,7 +26,7 @@ export interface BackupMetadata {
   readonly machines: readonly MachineRecord[];
   readonly secrets: Readonly<Record<(typeof backedUpSecrets)[number], string>>;
   readonly audit?: AuditFiles;
-  /** Absent in backups from releases without fleet settings. */
+  /** Read with `restoreSettings`. */
   readonly settings?: FleetSettings;
   /** The claims whose only copy is on the machines that a restore replaces. Absent if unknown. */
   readonly controlPlaneClaims?: readonly string[] | undefined;
@@ -41,7 +41,7 @@ export interface SingleNodeMetadata extends Pick<BackupMetadata, 'made'> {
   readonly dataDirectory?: string;
   /** Small files of the data directory, by name. */
   readonly files?: Readonly<Record<string, string>>;
-  /** The flags of the last start. Absent if an older version started the cluster. */
+  /** The flags of the last start. Absent if the data directory has no record of them. */
   readonly start?: SettingValues | undefined;
   /** The cluster ran with `--store`. The file has a copy in the embedded store's format. */
   readonly wasShared?: true | undefined;

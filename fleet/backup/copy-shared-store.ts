@@ -1,6 +1,7 @@
 /** Copies a running cluster from Redis into the file of an embedded store, so that a restore needs no Redis. */
 import { renameSync } from 'node:fs';
 import path from 'node:path';
+import { recordPolicyEnforcement } from '../../migrations/steps/network-settings.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { copyStore } from '../../runtime/snapshots/copy-store.js';
 import { DATA_FILE } from '../../runtime/snapshots/lmdb-open.js';
@@ -10,7 +11,6 @@ import type { RedisServer } from '../../runtime/snapshots/redis/redis-server.js'
 import { STORE_MAP_RECORD } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { readMap, serverOf } from '../../runtime/snapshots/servers/store-map.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
-import { POLICIES_RECORD } from '../../server/control-plane/policy-switch.js';
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
 import type { StoreOptions } from '../store/store-access.js';
@@ -35,7 +35,8 @@ export function copySharedStore(flags: StoreOptions, clusterId: string, file: st
       // They come last, because they have the keys of all objects that were copied.
       await copyRecords(session.home, to);
       await to.putRecord('cluster/id', Buffer.from(clusterId));
-      await to.putRecord(POLICIES_RECORD, Buffer.from('on')); // A shared store needs no record for this.
+      // A shared store of release 0.3.0 lacks this record, and the copy may be used for a rollback.
+      await recordPolicyEnforcement.run({ store: to });
     } finally {
       await to.close();
     }

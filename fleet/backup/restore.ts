@@ -2,6 +2,8 @@
 import { createReadStream, createWriteStream, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { mayLeaseStorePort, restoreSettings } from '../../migrations/readers/fleet/backup/backup-metadata.js';
+import { recordedFormatOf } from '../../migrations/readers/schemas/first-format.js';
 import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -9,7 +11,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { runProgram } from '../../runtime/programs/run-program.js';
 import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { type Fleet, formatOf } from '../../schemas/fleet/machines.js';
-import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
+import { findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
 import { sharedAddressProblems } from '../install/shared-addresses.js';
@@ -40,7 +42,7 @@ export interface RestoreOptions extends MachineSetupOptions {
 export async function restore(file: string, backup: Backup, options: RestoreOptions): Promise<string> {
   const progress = new Progress();
   const { metadata } = backup;
-  const problem = findFormatMismatch(metadata.format ?? DEFAULT_FORMAT);
+  const problem = findFormatMismatch(recordedFormatOf(metadata.format));
   if (problem !== undefined) throw new Error(`the cluster in ${file} ${problem}`);
   const before = options.beforeStart ? await dropUnusableIps(metadata.fleet, options, progress) : metadata.fleet;
   const fleet = createRestoredFleet({ ...metadata, fleet: before }, options);
@@ -101,9 +103,7 @@ function createRestoredFleet({ fleet: before, machines }: BackupMetadata, option
   };
   const fleet = buildFleetConfig({ ...options, ...shared, cluster: before.cluster });
   const { ports, certificateYears, authorizationMode } = before;
-  // The non-voting nodes of an earlier release return by themselves, and would bypass a leased port.
-  const mayHaveOldHosts = before.storePort === undefined && machines.some(({ nonVoting }) => nonVoting);
-  const storePort = mayHaveOldHosts ? undefined : fleet.storePort;
+  const storePort = mayLeaseStorePort(before, machines) ? fleet.storePort : undefined;
   const era = restoredEra(before, new SystemClock().now());
   const restored: Fleet = { ...fleet, ports, storePort, certificateYears, authorizationMode, era };
   return { ...restored, format: formatOf(restored) };
@@ -112,8 +112,7 @@ function createRestoredFleet({ fleet: before, machines }: BackupMetadata, option
 function writeFleetDirectory(directory: FleetDirectory, facts: BackupMetadata, fleet: Fleet, runtime: string): void {
   const clock = new SystemClock();
   for (const name of backedUpSecrets) directory.writeSecret(name, facts.secrets[name]);
-  if (facts.settings) directory.writeSettings(facts.settings);
-  else directory.writeAudit(facts.audit);
+  restoreSettings(directory, facts);
   ensureFleetCertificates(directory, fleet, { clock, random: new SystemRandom() });
   const since = new Date(clock.now()).toISOString();
   const before = facts.machines.find(({ name }) => name === fleet.machine);

@@ -19,10 +19,9 @@ import { encryptionConfigOf } from '../supervisor/process-specs.js';
 import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
 import { type ProcessPorts, processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
+import { assertFormatMigrated } from '../../migrations/steps/storage-format.js';
 import { applyRotationStep, nextRotationStep, type RotationStep, rotationStatus } from './rotation-steps.js';
 
-/** The first storage format in which all processes can trust two CAs. */
-const ROTATION_FORMAT = 2;
 /**
  * Covers three polls: a host signs the admin certificate, a gateway writes it to its kubeconfig, and the machine's
  * supervisor publishes that.
@@ -69,10 +68,7 @@ function assertCanRotate(access: StoreAccess, step: RotationStep | undefined): P
   return withFormat(access, async (store) => {
     const format = await store.inUse();
     if (step === undefined) return;
-    if (format < ROTATION_FORMAT)
-      throw new Error(
-        `the cluster's storage format ${format} supports only one CA: run \`${commandLine('upgrade', ['finish'])}\` first`,
-      );
+    assertFormatMigrated(format, commandLine('upgrade', ['finish']));
     if (!(await store.clients()).some(({ role }) => role === 'host'))
       throw new Error('no host is running to distribute the CA to pods: start one first');
   });

@@ -5,18 +5,17 @@
 import { constants, copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { ignoresNetworkPolicies } from '../../migrations/steps/network-settings.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
-import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { readLayout } from '../../server/distributed/layout.js';
 import { readContainerRecord } from '../../server/node/container/container-record.js';
 import { commandLine, dataFlag, displayPath } from '../../server/process/command-line.js';
 import { type PersistedMachine, readPersistedMachine } from '../../server/node/persisted-machine.js';
 import { machineName } from '../../server/node/machine.js';
-import { POLICIES_RECORD } from '../../server/control-plane/policy-switch.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { isSimulated } from './migration-rewrite.js';
 
@@ -81,14 +80,12 @@ async function inspectCluster(directory: string, store: LmdbStore): Promise<OldC
     real.find(({ name }) => name === machineName()) ??
     real.find(({ labels }) => labels?.['node-role.kubernetes.io/control-plane'] !== undefined);
   const policies = await objectsOf(store, 'networkpolicies.networking.k8s.io');
-  const system = (await objectsOf(store, 'namespaces')).find(({ metadata }) => metadata.name === ENFORCED.namespace);
-  const isEnforced = system?.metadata.annotations?.[ENFORCED.annotation] === 'true';
   return {
     ...oldCluster,
     node: own?.name,
     isEncrypted: false,
-    hasIdlePolicies: policies.length > 0 && !(await store.getRecord(POLICIES_RECORD)),
-    isOpen: authorizationMode === undefined ? !isEnforced : authorizationMode === 'AlwaysAllow',
+    hasIdlePolicies: policies.length > 0 && (await ignoresNetworkPolicies(store)),
+    isOpen: authorizationMode === 'AlwaysAllow',
   };
 }
 

@@ -6,7 +6,7 @@ import { RedisLink } from '../../runtime/snapshots/redis/redis-link.js';
 import { assertSameTransport, openAddedServer } from '../../runtime/snapshots/redis/redis-server.js';
 import { settleMove } from '../../runtime/snapshots/servers/settle-move.js';
 import { type AddedServer, HOME, type StoreMap, updateMap } from '../../runtime/snapshots/servers/store-map.js';
-import { SCALE_OUT_FORMAT } from '../../schemas/release.js';
+import { assertFormatMigrated } from '../../migrations/steps/storage-format.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { checkOldAddress } from '../failover/old-address.js';
 import { findOtherData } from './other-clusters.js';
@@ -31,8 +31,7 @@ export async function addServer(
   const ca = flags.caFile === undefined ? undefined : readCa(flags.caFile, url);
   return withStoreSession(flags, async (session) => {
     const { home, options } = session;
-    if ((await home.store.format()) < SCALE_OUT_FORMAT)
-      throw new Error(`the cluster's upgrade is not finished: run \`${commandLine('upgrade', ['finish'])}\` first`);
+    assertFormatMigrated(await home.store.format(), commandLine('upgrade', ['finish']));
     assertSameTransport(options.url, url);
     const server = { name, url, ca, id: await enrol(session, url, ca) };
     const { store } = await openAddedServer(home.store, options, server); // Checks its settings.

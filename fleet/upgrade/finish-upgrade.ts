@@ -1,6 +1,6 @@
 /**
  * `troupe upgrade status` lists the versions in a cluster. `troupe upgrade finish` switches to the new storage format,
- * after which older versions cannot run.
+ * after which versions that lack it cannot run.
  */
 import type { StoreClient } from '../../runtime/snapshots/redis/connection-names.js';
 import { release } from '../../schemas/release.js';

@@ -3,7 +3,7 @@
  * running.
  */
 import { runsControlPlane } from '../../schemas/fleet/machines.js';
-import { type Release, findFormatMismatch, release } from '../../schemas/release.js';
+import { release } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -11,8 +11,8 @@ import { finishInterruptedRestart, prepareRestart } from '../maintenance/planned
 import { readUpgradeState } from '../rollout/upgrade-state.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
 import { isOlder } from '../../schemas/release-order.js';
-import { storeAccess, withFormat } from '../store/store-access.js';
 import { assertSupportsSettings } from '../supervisor/settings-support.js';
+import { prepareControlPlane } from './prepare-control-plane.js';
 
 export interface UpgradeOptions {
   readonly fleet: string;
@@ -42,7 +42,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   }
   const unknown = assertSupportsSettings(directory, to, versions);
   if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
-  if (runsControlPlane(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
+  if (runsControlPlane(fleet)) await prepareControlPlane({ from, to, isBack }, versions, options, progress);
   const run = await prepareRestart(directory, options, progress);
   try {
     await run(() => versions.select(to));
@@ -66,18 +66,4 @@ export function assertKeepsRollout(data: string): void {
   throw new Error(
     `no changes were made: this command is version ${release.version}, but a rollout has upgraded the machine to ${current}: install a newer package, or use \`${commandLine('upgrade', ['back'])}\``,
   );
-}
-
-/**
- * An unavailable store does not block the switch, because the other version may be what fixes it. Processes also check
- * the format at startup.
- */
-async function assertSupportsFormat(name: string, release: Release, options: UpgradeOptions): Promise<void> {
-  const format = await withFormat(storeAccess(options), (store) => store.inUse()).catch(() => undefined);
-  if (format === undefined) return;
-  const reason =
-    format > release.format
-      ? `uses storage format ${format}, but version ${name} supports formats only up to ${release.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
-      : findFormatMismatch(format, release);
-  if (reason !== undefined) throw new Error(`no changes were made: the cluster ${reason}`);
 }

@@ -19,8 +19,6 @@ export interface AccessAttributes {
   /** The request's selectors, if it has any. */
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
-  /** True if the access is only being reviewed, not performed. */
-  readonly isQuestion?: boolean;
 }
 
 export interface AccessDecision {

@@ -9,6 +9,7 @@ import {
   HELM_WRITERS,
   parseWriters,
   RECORD_PREFIX,
+  UNKNOWN_WRITER,
   UNTRUSTED,
   weakerWriterNote,
   WRITERS_MAX,
@@ -34,6 +35,7 @@ export async function checkHelmRecords(
     for (const writer of parseWriters(writersTextOf(object))) {
       const id = JSON.stringify(writer);
       if (writer.name === user.name || trusted.has(id)) continue;
+      if (writer.name === UNKNOWN_WRITER.name) throw refusal(object, 'it is not known who wrote it');
       if (trusted.size >= WRITERS_MAX) throw refusal(object, `the release has more than ${WRITERS_MAX} writers`);
       if (!(await holdsPermissionsOf(deps, writer, user))) {
         const note = (await holdsPermissionsOf(deps, user, writer)) ? weakerWriterNote(writer) : '';

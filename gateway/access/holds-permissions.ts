@@ -27,7 +27,7 @@ export async function holdsPermissionsOf(
   other: User,
 ): Promise<boolean> {
   const may = async (user: User, what?: Partial<AccessAttributes>) =>
-    (await authorizer.authorize({ ...ANYTHING, ...what, user, isQuestion: true })).allowed;
+    (await authorizer.authorize({ ...ANYTHING, ...what, user })).allowed;
   if (await may(holder)) return true;
   const account = serviceAccountOf(other);
   if (account && (await may(holder, { verb: 'impersonate', group: '', resource: 'serviceaccounts', ...account })))

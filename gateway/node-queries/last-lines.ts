@@ -27,7 +27,7 @@ export async function readLastLines(
 ): Promise<string[] | undefined> {
   // The request's own decision stays in the audit log.
   const request = { ...call.request, audit: undefined };
-  const attributes = { user: call.attributes.user, ...POD_LOGS, namespace, name: undefined, isQuestion: true };
+  const attributes = { user: call.attributes.user, ...POD_LOGS, namespace, name: undefined };
   const scope = await authorizePods({ ...call, request, attributes }, [pod]).catch((error: unknown) => {
     if (error instanceof ForbiddenError) return undefined;
     throw error;

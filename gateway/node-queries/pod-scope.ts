@@ -18,7 +18,7 @@ export async function authorizePods(call: QueryCall, named: readonly string[] = 
   const { deps, request, attributes } = call;
   const { namespace } = attributes;
   const isAllowed = async (wanted: string | undefined, name?: string) => {
-    const question = { ...attributes, namespace: wanted, name, isQuestion: true };
+    const question = { ...attributes, namespace: wanted, name };
     const { allowed } = await deps.authorizer.authorize(question);
     if (allowed) recordGrant(call, question);
     return allowed;

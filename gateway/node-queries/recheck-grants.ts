@@ -7,7 +7,7 @@ const RECHECK_MS = 2_000;
 
 /** Records a permission on which the response depends. */
 export function recordGrant({ grants }: QueryCall, attributes: AccessAttributes): void {
-  grants?.set(JSON.stringify({ ...attributes, user: undefined }), { ...attributes, isQuestion: true });
+  grants?.set(JSON.stringify({ ...attributes, user: undefined }), attributes);
 }
 
 export async function runWithRecheck(

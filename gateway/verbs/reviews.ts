@@ -44,7 +44,6 @@ async function decideReview({ deps }: ResourceCall, review: Review, user: User):
   const resource: IResourceAttributes = resourceAttributes ?? {};
   const { selectors, errors } = reviewedSelectors(resource);
   const { allowed, reason, error, isFinal } = await deps.authorizer.authorize({
-    isQuestion: true,
     user,
     verb: (other ?? resource).verb ?? '',
     group: resource.group ?? '',

@@ -7,7 +7,7 @@ interface Records {
   getRecord(name: string): Promise<Uint8Array | undefined>;
 }
 
-/** Returns undefined for a cluster created by an earlier version, which stored Ingresses but did not serve them. */
+/** Returns undefined until the first host has recorded it. */
 export async function readIngressProxySetting(records: Records): Promise<IngressProxySetting | undefined> {
   const record = await records.getRecord(INGRESS_PROXY_RECORD);
   if (!record) return undefined;

@@ -8,7 +8,6 @@ import { feed as limits } from '../../schemas/limits.js';
 import type { ChangeEntry, ChangesMessage, MetadataMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import type { Logger } from '../process/logger.js';
 import type { HostMembership } from '../shards/host-membership.js';
-import type { ShardLayout } from '../shards/shard-layout.js';
 import type { ChangeFeeds } from '../views/change-feeds.js';
 import { fromMetadataEntry, hasMetadataFeed, toMetadataEntry } from '../views/metadata-feed.js';
 import { covers, isOnRoutes, ROUTED_TYPES, SUMMARIES } from '../views/pod-routes.js';
@@ -26,7 +25,6 @@ export class ChangePublisher implements CommitListener {
     private readonly metadataFeeds?: Pick<ChangeFeeds, 'offer' | 'isFollowing'>,
     /** Tells which hosts follow only some routes. */
     private readonly membership?: Pick<HostMembership, 'peers'>,
-    private readonly layout?: Pick<ShardLayout, 'placesNamespaces'>,
   ) {}
 
   /** Never throws, because a reader that misses an event finds the commit in the change log. */
@@ -40,8 +38,7 @@ export class ChangePublisher implements CommitListener {
       this.#publish(type, changesSubject(type), message, () => withoutBytes(message));
       if (ROUTED_TYPES.includes(type)) this.#publishRouted(message, part);
     }
-    // Hosts of earlier releases follow the metadata of pods.
-    if (this.metadataFeeds && (hasMetadataFeed(type) || (type === 'pods' && !this.layout?.placesNamespaces)))
+    if (this.metadataFeeds && hasMetadataFeed(type))
       for (const run of splitByGeneration(commits)) this.#publishMetadata(type, run);
   }
 
@@ -51,7 +48,7 @@ export class ChangePublisher implements CommitListener {
     const summaryOf = (entry: ChangeEntry, i: number): ChangeEntry =>
       (summaries[i] ??= { ...entry, bytes: encodeSummary(entry.bytes!, commits[i]!.object) });
     for (const peer of this.membership?.peers() ?? []) {
-      const routes = type === 'pods' ? peer.podRoutes : peer.routes?.[type];
+      const routes = peer.routes[type];
       if (routes === undefined) continue;
       const routed = toRoutedMessage(message, routes, summaryOf);
       this.#publish(type, routedSubject(peer.host, type), routed, () => withoutBytes(routed));

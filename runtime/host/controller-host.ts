@@ -40,8 +40,6 @@ export interface ControllerHostDependencies {
   readonly run: (controllers: readonly Controller[], shard?: NamespaceShard) => RunningController;
   /** Returns a controller's current number of shards. The default is 1. */
   readonly slotsOf?: (type: string) => number;
-  /** Whether shared shards are split. They must be dropped when this changes. */
-  readonly isSplit?: () => boolean;
   readonly transitions?: Transitions;
 }
 
@@ -53,22 +51,15 @@ const byType = (shards: readonly ControllerShard[]): ReadonlyMap<string, Control
   new Map(shards.map((shard) => [controllerType(shard.name), shard]));
 
 export class ControllerHost implements ShardServer {
-  readonly #shared: ReadonlyMap<string, ControllerShard>;
-  readonly #split: ReadonlyMap<string, ControllerShard>;
+  readonly #shards: ReadonlyMap<string, ControllerShard>;
   /** By type, then by slot. */
   readonly #running: ReadonlyMap<string, Map<number, Map<Group, RunningController>>>;
   readonly #restarts = new Map<string, number>();
   #isStopped = false;
 
   constructor(private readonly dependencies: ControllerHostDependencies) {
-    const { shards, isSplit } = dependencies;
-    this.#shared = byType(shards);
-    this.#split = isSplit ? byType(shards.flatMap((shard) => shard.split())) : this.#shared;
-    this.#running = new Map([...this.#split.keys()].map((type) => [type, new Map()]));
-  }
-
-  get #shards(): ReadonlyMap<string, ControllerShard> {
-    return this.dependencies.isSplit?.() ? this.#split : this.#shared;
+    this.#shards = byType(dependencies.shards);
+    this.#running = new Map([...this.#shards.keys()].map((type) => [type, new Map()]));
   }
 
   get types(): readonly string[] {

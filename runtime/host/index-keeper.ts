@@ -1,19 +1,17 @@
 /** Builds the store's indexes that are missing, as after an upgrade, a restore or a move to another server. */
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
-import type { HostMembership } from '../shards/host-membership.js';
 import { type SnapshotStore, StoreUnavailableError } from '../snapshots/snapshot-store.js';
 
 export interface IndexKeeperDependencies {
   readonly store: Pick<SnapshotStore, 'ensureIndex'>;
-  readonly membership: Pick<HostMembership, 'peers'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The namespaced types whose first shard this host owns. */
   readonly ownedTypes: () => readonly string[];
 }
 
-/** By then a new host has heard from its peers. */
+/** By then a new host has claimed its shards. */
 const FIRST_CHECK_MS = 3_000;
 const CHECK_EVERY_MS = 15_000;
 
@@ -42,7 +40,7 @@ export class IndexKeeper {
   async #check(): Promise<void> {
     const { store, ownedTypes } = this.dependencies;
     for (const type of ownedTypes()) {
-      if (this.#isStopped || this.#hasEarlierPeer()) return;
+      if (this.#isStopped) return;
       await store.ensureIndex?.(type).catch((error: Error) => this.#report(type, error));
     }
   }
@@ -52,10 +50,5 @@ export class IndexKeeper {
     const level = error instanceof StoreUnavailableError ? 'debug' : 'warn';
     const message = 'failed to build an index; until it exists, a takeover reads all objects of the type';
     this.dependencies.logger[level]({ type, error: error.message }, message);
-  }
-
-  /** The next commit of such a host would invalidate the index. */
-  #hasEarlierPeer(): boolean {
-    return [...this.dependencies.membership.peers()].some(({ updatesIndexes }) => !updatesIndexes);
   }
 }

@@ -80,7 +80,7 @@ export async function startHost(dependencies: StartHostDependencies): Promise<Ru
     onGenerationBumpNeeded: () => claims.requestGenerationBump(),
   });
   const namespacedTypes = () => ownedTypes().filter((type) => kinds.byType(type)?.namespaced);
-  const indexes = new IndexKeeper({ store, membership, clock, logger, ownedTypes: namespacedTypes });
+  const indexes = new IndexKeeper({ store, clock, logger, ownedTypes: namespacedTypes });
   claims.onServed((type, slots) => {
     if (slots.includes(0) && resourceShards.types.includes(type)) void heads.publishNow([type]);
   });

@@ -1,6 +1,6 @@
 /**
- * Reads files that may be missing, such as those of an exited process, another kernel or an earlier release. The reads
- * are synchronous: the files are small or in memory, so a read is cheaper than a handoff to the thread pool.
+ * Reads files that may be missing, such as those of an exited process or another kernel. The reads are synchronous:
+ * the files are small or in memory, so a read is cheaper than a handoff to the thread pool.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { tryParseJson } from '../../schemas/meta/try-parse-json.js';

@@ -13,6 +13,7 @@ import { hostsSubject } from '../../bus/subjects.js';
 import { KUBERNETES_MINOR } from '../../schemas/kubernetes-version.js';
 import { hosts as limits } from '../../schemas/limits.js';
 import type { HostAnnouncement, HostMessage } from '../../schemas/messages/hosts.js';
+import { release } from '../../schemas/release.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
@@ -70,9 +71,8 @@ export class HostMembership {
   moving = 0;
   /** The highest store generation that this host has seen, directly or in another host's announcement. */
   seenGeneration = 0;
-  /** These three are announced to the others. See HostAnnouncement. */
+  /** These two are announced to the others. See HostAnnouncement. */
   controllerShards = 1;
-  hasSplitShards = false;
   routes: NonNullable<HostAnnouncement['routes']> = {};
 
   constructor(private readonly dependencies: HostMembershipDependencies) {
@@ -145,7 +145,7 @@ export class HostMembership {
   /** Whether a host serves the kinds that Kubernetes added in `minor`. Assumed until it has announced itself. */
   servesKindsOf(host: string, minor: number): boolean {
     const peer = this.#peers.get(host);
-    return !peer || (peer.kubernetesMinor ?? 0) >= minor;
+    return !peer || peer.kubernetesMinor >= minor;
   }
 
   /** Calls `listener` when the lease is lost or withdrawn, before the next incarnation starts. */
@@ -377,12 +377,13 @@ export class HostMembership {
       kind: 'announced',
       host,
       incarnation,
+      version: release.version,
       isLeaving: this.#isLeaving,
       moving,
       storeGeneration,
       controllerShards: this.controllerShards,
       kubernetesMinor: KUBERNETES_MINOR,
-      hasSplitShards: this.hasSplitShards,
+      hasSplitShards: true,
       updatesIndexes: true,
       podRoutes: this.routes['pods'],
       routes: this.routes,

@@ -61,7 +61,10 @@ export class JoinCheck {
 
   /** Returns the announcements of this store's hosts. Throws StoreUnusableError if only other hosts are heard. */
   async findPeers(leases: Pick<HostLeases, 'listLive'>): Promise<HostAnnouncement[]> {
-    if (this.#heard.size === 0) await this.#listenUntil(this.#startedMs + LISTEN_MS);
+    // The caller checks each host's version, so it is not enough to have heard one of them.
+    const isUnheard = (incarnation: string): boolean => !this.#heard.has(hostOf(incarnation));
+    if (this.#heard.size === 0 || (await leases.listLive()).some(isUnheard))
+      await this.#listenUntil(this.#startedMs + LISTEN_MS);
     if (this.#heard.size === 0) return [];
     const foreignFromMs = this.clock.monotonic() + FOREIGN_AFTER_MS;
     // A busy host misses announcements, so only a long silence shows that it has stopped.

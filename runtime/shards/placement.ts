@@ -9,8 +9,6 @@ export interface ScaledTypes {
   readonly byNamespace: ReadonlySet<string>;
   /** Actors that follow all pods. */
   readonly withAllPods: ReadonlySet<string>;
-  /** The controllers that have their own shard from storage format 4 on, each with the shard that it shared before. */
-  readonly splitOff?: ReadonlyMap<string, string>;
 }
 
 const NONE: ScaledTypes = { byNamespace: new Set(), withAllPods: new Set() };
@@ -38,7 +36,7 @@ export class Placement {
     private readonly homes: Homes,
     readonly layout?: ShardLayout,
     private readonly types = NONE,
-    /** Removes the hosts that cannot serve a type, because they run an earlier release. */
+    /** Removes the hosts that cannot serve a type, because they implement an earlier Kubernetes. */
     private readonly candidatesOf = (hosts: readonly string[], _type: string) => hosts,
   ) {}
 
@@ -46,16 +44,10 @@ export class Placement {
     return this.types.byNamespace.has(type);
   }
 
-  isSplitOff(type: string): boolean {
-    return this.types.splitOff?.has(type) ?? false;
-  }
-
   /** Describes what each shard of the type contains. No shard may be served across a change. It is stored in guards. */
   divisionOf(type: string): string {
-    const { layout, types } = this;
     const count = this.slotsOf(type);
-    if (layout?.isByNamespace(type)) return `${count} by namespace`;
-    return layout?.placesNamespaces && [...(types.splitOff ?? [])].flat().includes(type) ? 'split' : String(count);
+    return this.layout?.isByNamespace(type) ? `${count} by namespace` : String(count);
   }
 
   slotsOf(type: string): number {
@@ -71,7 +63,7 @@ export class Placement {
   hostOf(all: readonly string[], type: string, slot: number): string | undefined {
     const hosts = this.candidatesOf(all, type);
     const { layout, types } = this;
-    if (!layout?.isScaledOut) return firstRanked(hosts, type, slot, this.homes);
+    if (!layout) return firstRanked(hosts, type, slot, this.homes);
     if (types.withAllPods.has(type)) return schedulerHostOf(hosts);
     const count = this.slotsOf(type);
     if (count > 1 && this.isByNamespace(type)) return this.#spread(hosts, 'namespaces', count)[slot];
@@ -85,8 +77,7 @@ export class Placement {
 
   #spread(hosts: readonly string[], family: string, count: number): readonly string[] {
     const spreads = this.#spreadsOf(hosts);
-    const isWeighted = this.layout!.placesNamespaces && family === 'namespaces';
-    const shards = isWeighted ? Math.floor(count * SCHEDULER_COST) : 0;
+    const shards = family === 'namespaces' ? Math.floor(count * SCHEDULER_COST) : 0;
     const name = `${family} ${count} ${shards}`;
     let spread = spreads.get(name);
     if (!spread)

@@ -1,6 +1,5 @@
 /** What a host does when shard counts change (docs/concepts/protocol.md, Shard counts). */
 import { hosts as limits } from '../../schemas/limits.js';
-import type { HostAnnouncement } from '../../schemas/messages/hosts.js';
 import type { Clock } from '../process/clock.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { HostMembership } from './host-membership.js';
@@ -34,7 +33,6 @@ export class ShardCountChanges {
     const { placement, membership, clock } = dependencies;
     this.#startedMs = clock.monotonic();
     membership.controllerShards = placement.layout?.controllerShards ?? 1;
-    membership.hasSplitShards = placement.layout?.placesNamespaces ?? false;
     placement.layout?.onChange(() => this.#handleChange());
   }
 
@@ -47,15 +45,12 @@ export class ShardCountChanges {
     this.#served.set(type, this.dependencies.placement.divisionOf(type));
   }
 
-  /** Whether another host may still run this controller under a different count, or in a shard that it shared. */
+  /** Whether another host may still run this controller under a different count. */
   mustWait(type: string): boolean {
     const { placement, membership, clock } = this.dependencies;
-    const isSplitOff = placement.isSplitOff(type);
-    if (!placement.layout || !(isSplitOff || placement.isByNamespace(type))) return false;
+    if (!placement.layout || !placement.isByNamespace(type)) return false;
     const peers = [...membership.peers()];
-    const differs = ({ controllerShards = 1, hasSplitShards }: HostAnnouncement): boolean =>
-      isSplitOff ? !hasSplitShards : controllerShards !== membership.controllerShards;
-    if (peers.some(differs)) return true;
+    if (peers.some(({ controllerShards }) => controllerShards !== membership.controllerShards)) return true;
     const hasJustStarted = clock.monotonic() - this.#startedMs < 2 * limits.renewIntervalMs;
     return hasJustStarted && peers.length < membership.eligibleHosts().length - 1;
   }
@@ -92,7 +87,6 @@ export class ShardCountChanges {
       if (this.#served.get(type) !== placement.divisionOf(type)) shards.markLost(type, slot, token, 'unknown');
     // Announce the new layout only now that the old instances have stopped.
     membership.controllerShards = placement.layout!.controllerShards;
-    membership.hasSplitShards = placement.layout!.placesNamespaces;
     membership.announce();
     this.requestRound();
   }

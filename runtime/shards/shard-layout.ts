@@ -1,23 +1,19 @@
 /**
- * The storage format and the shard counts, as this process last read them. Processes may disagree for a moment:
- * resharding.ts keeps that safe for resource types, and hosts wait for each other before they run controllers. If the
- * store loses a change, even of the format, all processes go back with it, because those that start later must agree.
+ * The shard counts, as this process last read them. Processes may disagree for a moment: resharding.ts keeps that safe
+ * for resource types, and hosts wait for each other before they run controllers. If the store loses a change, all
+ * processes go back with it, because those that start later must agree.
  */
-import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../schemas/release.js';
 import type { Clock, Timer } from '../process/clock.js';
 import { hashOf, namespaceShard, slotsOf } from '../snapshots/slots.js';
 
 /** Shard counts by resource type, and under `CONTROLLERS`. It also has the flags of `byNameFlag`. */
 export type ShardCounts = ReadonlyMap<string, number>;
 
-export interface LayoutRecord {
-  readonly format: number;
-  readonly counts: ShardCounts;
-}
-
 /** The name under which the count of the controllers that are sharded by namespace is set. */
 export const CONTROLLERS = 'controllers';
 export const SHARDS_MAX = 64;
+/** Eight are too coarse to give the scheduler's host a smaller share. */
+export const DEFAULT_CONTROLLER_SHARDS = 16;
 
 /** The types that controllers write in a rollout. Their objects are placed with their namespace's controllers. */
 export const NAMESPACE_TYPES: ReadonlySet<string> = new Set([
@@ -43,46 +39,24 @@ const POLL_EVERY_MS = 1_000;
 
 export class ShardLayout {
   readonly #listeners: (() => void)[] = [];
-  #format: number;
   #counts: ShardCounts;
   #reading: Promise<void> | undefined;
   #timer: Timer | undefined;
 
   /** Without `read`, the layout never changes. */
   constructor(
-    stored: LayoutRecord,
-    private readonly read = async (): Promise<LayoutRecord> => stored,
+    stored: ShardCounts,
+    private readonly read = async (): Promise<ShardCounts> => stored,
   ) {
-    this.#format = stored.format;
-    this.#counts = validCounts(stored.counts);
-  }
-
-  /** Whether all hosts route pod changes and can run sharded controllers. */
-  get isScaledOut(): boolean {
-    return this.#format >= SCALE_OUT_FORMAT;
-  }
-
-  /** Whether all hosts place workloads by namespace, route them, and give each controller its own shard. */
-  get placesNamespaces(): boolean {
-    return this.#format >= NAMESPACE_FORMAT;
-  }
-
-  /** Eight are too coarse to give the scheduler's host a smaller share. */
-  get defaultControllerShards(): number {
-    if (this.placesNamespaces) return 16;
-    return this.isScaledOut ? 8 : 1;
+    this.#counts = validCounts(stored);
   }
 
   get controllerShards(): number {
-    return this.isScaledOut ? (this.#counts.get(CONTROLLERS) ?? this.defaultControllerShards) : 1;
+    return this.#counts.get(CONTROLLERS) ?? DEFAULT_CONTROLLER_SHARDS;
   }
 
   isByNamespace(type: string): boolean {
-    return (
-      NAMESPACE_TYPES.has(type) &&
-      this.placesNamespaces &&
-      (this.#counts.size === 0 || this.#counts.get(byNameFlag(type)) !== 1)
-    );
+    return NAMESPACE_TYPES.has(type) && (this.#counts.size === 0 || this.#counts.get(byNameFlag(type)) !== 1);
   }
 
   /** With fewer shards than the controllers, some namespaces' objects would not be on their controllers' host. */
@@ -108,7 +82,7 @@ export class ShardLayout {
   /** Reads the layout. Concurrent calls share one read. Rejects if the store is unavailable. */
   refresh(): Promise<void> {
     this.#reading ??= this.read()
-      .then(({ format, counts }) => this.#adopt(format, validCounts(counts)))
+      .then((counts) => this.#adopt(validCounts(counts)))
       .finally(() => {
         this.#reading = undefined;
       });
@@ -127,12 +101,10 @@ export class ShardLayout {
     this.#timer?.cancel();
   }
 
-  #adopt(format: number, counts: ShardCounts): void {
+  #adopt(counts: ShardCounts): void {
     const before = this.#counts;
     const isSame = counts.size === before.size && [...counts].every(([type, count]) => before.get(type) === count);
-    // A server that has no such cluster reports format 0.
-    if (format === 0 || (isSame && format === this.#format)) return;
-    this.#format = format;
+    if (isSame) return;
     this.#counts = counts;
     for (const listener of this.#listeners) listener();
   }

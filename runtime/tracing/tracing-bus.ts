@@ -121,7 +121,7 @@ export class TracingBus extends ForwardingBus {
   override subscribe(subject: string, handler: EventHandler): Subscription {
     if (!carriesChanges(subject)) return this.bus.subscribe(subject, handler);
     return this.bus.subscribe(subject, (message, from) => {
-      const { type = 'pods', entries, traceParents } = message as RoutedMessage;
+      const { type, entries, traceParents } = message as RoutedMessage;
       for (const { key } of entries) this.#noteChange(`${type}/${key}`, traceParents);
       handler(message, from);
     });

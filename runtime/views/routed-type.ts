@@ -7,7 +7,6 @@ import type { Bus, EventHandler, Subscription } from '../../bus/bus.js';
 import { changesSubject, routedSubject } from '../../bus/subjects.js';
 import type { ChangeEntry, ChangesMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import type { Clock, Timer } from '../process/clock.js';
-import type { ShardLayout } from '../shards/shard-layout.js';
 import {
   ALL_ROUTES,
   covers,
@@ -24,7 +23,6 @@ import { isSummary } from '../../schemas/messages/pod-summary.js';
 export interface RoutedTypeDependencies {
   readonly bus: Pick<Bus, 'subscribe'>;
   readonly clock: Clock;
-  readonly layout: ShardLayout;
   readonly host: string;
   readonly type: string;
   /** Tells the other hosts which routes to send. Undefined if this host needs no routed messages. */
@@ -59,9 +57,7 @@ export class RoutedType {
   #changing: Promise<void> | undefined;
   #narrowTimer: Timer | undefined;
 
-  constructor(private readonly dependencies: RoutedTypeDependencies) {
-    dependencies.layout.onChange(() => this.#narrowLater());
-  }
+  constructor(private readonly dependencies: RoutedTypeDependencies) {}
 
   get current(): Routes {
     return this.#current;
@@ -121,10 +117,7 @@ export class RoutedType {
   }
 
   #needed(): Routes {
-    const { layout, type } = this.dependencies;
-    const held = normalize([...this.#holds.keys()].reduce((all, routes) => all | routes, NO_ROUTES));
-    const canHostsSend = type === 'pods' && !covers(held, SUMMARIES) ? layout.isScaledOut : layout.placesNamespaces;
-    return canHostsSend ? held : ALL_ROUTES;
+    return normalize([...this.#holds.keys()].reduce((all, routes) => all | routes, NO_ROUTES));
   }
 
   #narrowLater(): void {

@@ -22,7 +22,8 @@ export const WRITERS_MAX = 32;
 /** A quarter of the limit on annotations. */
 const TEXT_LENGTH_MAX = 65_536;
 /** Stands for writers that cannot be noted or read, and has no permissions. */
-const UNKNOWN: readonly Writer[] = [{ name: 'system:anonymous', groups: [] }];
+export const UNKNOWN_WRITER: Writer = { name: 'system:anonymous', groups: [] };
+const UNKNOWN: readonly Writer[] = [UNKNOWN_WRITER];
 
 /** Helm finds records by name or by label, and ignores the Secret's type. */
 export const isRecord = ({ metadata }: KubeObject): boolean =>
@@ -34,12 +35,12 @@ export const weakerWriterNote = (writer: Writer): string => `, who has all those
 export const writersTextOf = (secret: KubeObject | undefined): string | undefined =>
   secret?.metadata.annotations?.[HELM_WRITERS];
 
-/** A record that an earlier version has stored has no writers. */
+/** Fails closed: anybody may have written a stored record that names no writer. */
 export function parseWriters(text = '[]'): readonly Writer[] {
   try {
     const writers = (JSON.parse(text) as Writer[]).map(({ name, groups }) => ({ name, groups: [...groups] }));
     const isValid = writers.every(({ name, groups }) => [name, ...groups].every((word) => typeof word === 'string'));
-    return isValid ? writers : UNKNOWN;
+    return isValid && writers.length > 0 ? writers : UNKNOWN;
   } catch {
     return UNKNOWN;
   }

@@ -199,7 +199,7 @@ export interface DomainRules {
 export interface CallForBids {
   readonly request: PodRequest;
   readonly count: number;
-  /** The key of the pod to which a stall of the bidder is attributed. Earlier releases do not send it. */
+  /** The key of the pod to which a stall of the bidder is attributed. */
   readonly firstPod?: string;
   /** The pods revision on which the call is based. Bidders reply once their views have reached it. */
   readonly podsRevision: number;
@@ -217,7 +217,7 @@ export interface CallForBids {
    * of the call's group, and those of a group for which the auctioneer keeps capacity free.
    */
   readonly besides?: readonly { readonly uid: string; readonly node: string; readonly request: PodRequest }[];
-  /** The weighted points of ScoringPolicies for the pool's nodes. Bidders of earlier releases ignore them. */
+  /** The weighted points of ScoringPolicies for the pool's nodes. */
   readonly policyScores?: readonly PolicyScores[];
 }
 

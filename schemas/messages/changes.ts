@@ -58,8 +58,7 @@ export type MetadataEntry =
 
 /** One host's commits to a type, for a reader that follows only some routes (runtime/views/pod-routes.ts). */
 export interface RoutedMessage {
-  /** Absent from earlier releases, which route only pods. */
-  readonly type?: string;
+  readonly type: string;
   readonly storeGeneration: number;
   /** The routes that the reader announced. */
   readonly routes: string;

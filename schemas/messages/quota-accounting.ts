@@ -36,6 +36,6 @@ export interface QuotaAccounting {
   readonly count?: QuotaUsage;
   readonly settled?: readonly SettledCharge[];
   readonly charges?: readonly Charge[];
-  /** The sender reads `troupe.kubernetes.io/charges`. Earlier versions do not. */
+  /** Without this, a host of release 0.3.0 records the charges under another key. */
   readonly readsStateKey?: true;
 }

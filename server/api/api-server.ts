@@ -30,8 +30,8 @@ import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
-import { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { HostClockOffset } from '../../schemas/clock-offset.js';
+import type { UnsupportedHost } from '../../schemas/messages/hosts.js';
 import type { NodeLinkProtocol } from '../../schemas/messages/node-link.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
@@ -63,6 +63,7 @@ export interface ApiAccess {
   readonly certificates: ClusterCertificates;
   readonly healthChecks?: readonly HealthCheck[];
   readonly findClockOffsets?: (() => readonly HostClockOffset[]) | undefined;
+  readonly findUnsupportedHosts?: (() => readonly UnsupportedHost[]) | undefined;
   readonly authorization?: Authorization | undefined;
   readonly controls?: AccessControls;
   readonly goawayChance?: number | undefined;
@@ -99,7 +100,6 @@ export class ApiServerFactory {
     @inject(ResourceActor) private readonly rules: ResourceActor,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(ProcessAuthorizer) private readonly permissions: ProcessAuthorizer,
-    @inject(DenialReport) private readonly denials: DenialReport,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
   ) {
@@ -167,6 +167,7 @@ export class ApiServerFactory {
       aggregation,
       healthChecks,
       findClockOffsets: access.findClockOffsets,
+      findUnsupportedHosts: access.findUnsupportedHosts,
     };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
@@ -206,7 +207,7 @@ export class ApiServerFactory {
     const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
     const server = this.create(facts);
     await this.apis.start();
-    await authorization?.follow(this.views, this.denials);
+    await authorization?.follow(this.views);
     await this.#loadRevocations(cleanups);
     const { deps } = server.core.server;
     const switches = {

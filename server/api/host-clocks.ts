@@ -3,7 +3,7 @@ import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { CLOCK_OFFSET_MAX_MS, type HostClockOffset } from '../../schemas/clock-offset.js';
-import type { HostMessage } from '../../schemas/messages/hosts.js';
+import { type HostMessage, isSupportedHost } from '../../schemas/messages/hosts.js';
 
 /** An announcement that was delayed, for example by a stall of the gateway, looks like a clock that is behind. */
 const CONFIRM_MS = 10_000;
@@ -40,7 +40,7 @@ export class HostClocks {
   }
 
   #observe(message: HostMessage): void {
-    if (message.kind !== 'announced' || message.timeMs === undefined) return;
+    if (message.kind !== 'announced' || !isSupportedHost(message)) return;
     this.#forgetSilent();
     const { host, timeMs } = message;
     const [offsetMs, lastMs] = [timeMs - this.clock.now(), this.clock.monotonic()];

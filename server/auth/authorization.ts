@@ -2,9 +2,7 @@
 import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
-import type { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { Views } from '../../runtime/views/view.js';
-import { commandLine } from '../process/command-line.js';
 
 /** Named as in kube-apiserver. `Node` authorizes nodes that use the HTTP API, as kubelets do. */
 export type AuthorizationMode = 'AlwaysAllow' | 'RBAC' | 'Node,RBAC';
@@ -18,56 +16,37 @@ export interface Authorization {
   /** The API is not ready until the default roles exist, because without them only administrators have access. */
   readonly healthCheck: HealthCheck;
   /**
-   * False if every authenticated user has full access, as in clusters created by older versions. Valid after `follow`.
-   */
-  readonly isEnforced: boolean;
-  /**
    * Starts watching roles and bindings. Call it before the first request. Idempotent. Throws ServiceUnavailableError.
    */
-  follow(views: Views, rejections: DenialReport): Promise<void>;
+  follow(views: Views): Promise<void>;
   /** Reports whether the default roles were created. */
   setRolesCreated(arePresent: boolean): void;
 }
 
-/**
- * Returns undefined for AlwaysAllow. Without a mode, a setting stored in the cluster decides whether RBAC is enforced.
- */
+/** Returns undefined for AlwaysAllow. The default is `Node,RBAC`. */
 export async function createAuthorization(mode: AuthorizationMode | undefined): Promise<Authorization | undefined> {
   if (mode === 'AlwaysAllow') return undefined;
   const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
-  const { SwitchableAuthorizer } = await import('../../gateway/access/switchable-authorizer.js');
   const { LazyRoles } = await import('../../gateway/access/lazy-roles.js');
   const { LazyNodeAuthorizer } = await import('../../gateway/access/node/lazy-node-authorizer.js');
   const { NodesAndRoles } = await import('../../gateway/access/node/nodes-and-roles.js');
   const { EscalationCheck } = await import('../../gateway/access/rbac/escalation-check.js');
   const { SignerCheck } = await import('../../gateway/access/rbac/signer-check.js');
-  const { SwitchGuard } = await import('../../gateway/access/rbac/switch-guard.js');
   const roles = new RbacAuthorizer();
   const nodes = new LazyNodeAuthorizer();
-  const both = mode === 'RBAC' ? roles : new NodesAndRoles(nodes, roles);
-  const authorizer = mode === undefined ? new SwitchableAuthorizer(both) : undefined;
-  const isEnforced = () => authorizer?.isEnforcing ?? true;
-  const lateRoles = new LazyRoles(authorizer ?? both);
+  const lateRoles = new LazyRoles(mode === 'RBAC' ? roles : new NodesAndRoles(nodes, roles));
   return {
     authorizer: lateRoles,
     nodes,
-    plugins: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugin) => ({
-      name: plugin.name,
-      handles: (write) => plugin.handles(write),
-      ignoresUpdate: (update) => plugin instanceof SwitchGuard && plugin.ignoresUpdate(update),
-      check: (request) => (isEnforced() ? plugin.check(request) : undefined),
-    })),
+    plugins: [new EscalationCheck(roles), new SignerCheck(roles)],
     healthCheck: {
       name: 'poststarthook/rbac/bootstrap-roles',
       endpoints: ['readyz'],
       failure: () => (lateRoles.areLoaded ? undefined : 'not finished'),
     },
-    get isEnforced() {
-      return isEnforced();
-    },
-    async follow(views, rejections) {
+    async follow(views) {
       nodes.follow(views);
-      await Promise.all([roles.follow(views), authorizer?.follow(views, rejections)]);
+      await roles.follow(views);
     },
     setRolesCreated: (arePresent) => lateRoles.markCreated(arePresent),
   };
@@ -75,8 +54,6 @@ export async function createAuthorization(mode: AuthorizationMode | undefined): 
 
 /** Returns the warning that is printed at every start if RBAC is not enforced. */
 export function openAccessWarning(authorization: Authorization | undefined): string | undefined {
-  if (!authorization)
-    return 'Warning: with --authorization-mode=AlwaysAllow, every authenticated user and every pod has full access. Use RBAC to restrict it.';
-  if (authorization.isEnforced) return undefined;
-  return `Warning: this cluster was created by an older version, so every authenticated user and every pod has full access. Run \`${commandLine('access', ['enforce'])}\` to enforce RBAC.`;
+  if (authorization) return undefined;
+  return 'Warning: with --authorization-mode=AlwaysAllow, every authenticated user and every pod has full access. Use RBAC to restrict it.';
 }

@@ -103,7 +103,7 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
   );
   const clusterId = ensureAgentId(context.dataDirectory, options.cluster, context.random);
   const openPort = createKubeletPortOpener(server, context.logger);
-  const openPodsApi = authorization?.isEnforced ? createPodsApiOpener(server, context.logger) : undefined;
+  const openPodsApi = authorization ? createPodsApiOpener(server, context.logger) : undefined;
   const ingressProxy = { host: options.edgeAddress ?? options.api.host };
   const location = {
     clusterId,

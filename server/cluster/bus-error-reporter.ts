@@ -17,8 +17,7 @@ export function createBusErrorReporter(
   let isReported = false;
   return (message) => {
     if (message.startsWith(`${REFUSED}${cluster}.${nodesSubject('')}`)) {
-      const reason =
-        "this node's NATS permissions are from an older release, so hosts send it these changes individually";
+      const reason = "this node's NATS permissions lack the subject, so hosts send it these changes individually";
       logger.warn({}, `${message}: ${reason}; run troupe permissions again`);
       return;
     }

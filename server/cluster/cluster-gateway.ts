@@ -4,7 +4,6 @@ import { inject, injectable } from 'tsyringe';
 import { kubeletCallsSubject } from '../../bus/subjects.js';
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
-import { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { CrdWatcher } from '../../runtime/kinds/crd-watcher.js';
@@ -30,6 +29,7 @@ import { onCaChange } from './ca-watcher.js';
 import { gatewayChecks } from '../api/health-checks.js';
 import { HostAnnouncements } from '../api/host-announcements.js';
 import { HostClocks } from '../api/host-clocks.js';
+import { UnsupportedHosts } from '../api/unsupported-hosts.js';
 import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS } from '../wiring/wiring-ports.js';
 
@@ -55,7 +55,6 @@ export class ClusterGateway {
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(LiveViews) private readonly views: LiveViews,
     @inject(ComponentClients) private readonly clients: ComponentClients,
-    @inject(DenialReport) private readonly denials: DenialReport,
     @inject(RemoteApis) private readonly apis: RemoteApis,
   ) {}
 
@@ -63,7 +62,7 @@ export class ClusterGateway {
   async start({ store, cluster, ...facts }: ClusterApi, context: ProcessContext): Promise<ServedApi> {
     await this.definitions.start();
     await retryUntilAvailable(context, () => this.apis.start());
-    await retryUntilAvailable(context, async () => facts.authorization?.follow(this.views, this.denials));
+    await retryUntilAvailable(context, async () => facts.authorization?.follow(this.views));
     const [caches, client] = [this.caches, this.clients.clientFor('gateway')];
     await retryUntilAvailable(context, () => caches.readFromStore(USER_REGISTRY.type, USER_REGISTRY.key));
     await retryUntilAvailable(context, () => assertNoOtherRange6(caches, facts.serviceRange6));
@@ -75,15 +74,18 @@ export class ClusterGateway {
     const clocks = new HostClocks(this.ports.bus, context.clock);
     context.cleanups.push(() => clocks.stop());
     const findClockOffsets = () => clocks.findOffsets();
-    const served = await this.api.serve({ ...facts, healthChecks, findClockOffsets, ensure }, context.cleanups);
+    const unsupported = new UnsupportedHosts(this.ports.bus, context.clock);
+    context.cleanups.push(() => unsupported.stop());
+    const hostChecks = { findClockOffsets, findUnsupportedHosts: () => unsupported.list() };
+    const served = await this.api.serve({ ...facts, ...hostChecks, healthChecks, ensure }, context.cleanups);
     void ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
     const { server, url, port } = served;
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
-    if (facts.authorization?.isEnforced) {
+    if (facts.authorization) {
       const calls = serveApiTunnels(this.ports.bus, facts.host, port);
       context.cleanups.push(() => calls.unsubscribe());
     }
-    const onRenewed = facts.authorization?.isEnforced && this.#serveKubeletPorts(server, served.certificates, context);
+    const onRenewed = facts.authorization && this.#serveKubeletPorts(server, served.certificates, context);
     const maintained = { ...served, cluster, ...(onRenewed && { onRenewed }) };
     return {
       server,

@@ -42,9 +42,8 @@ export class ClusterHostFactory {
   /** Resolves once the host has joined the cluster. Which shards it owns depends on the other hosts. */
   async start({ membership, heartbeats }: HostSharing, facts: ClusterFacts): Promise<ClusterHost> {
     heartbeats.start();
-    const hasOlderHosts = () => [...membership.peers()].some(({ kubernetesMinor }) => kubernetesMinor === undefined);
     const running = await this.host.join(membership, {
-      actors: this.actors.definitions({ ...facts, holdAfterGenerationBumpMs, hasOlderHosts }),
+      actors: this.actors.definitions({ ...facts, holdAfterGenerationBumpMs }),
       controllers: this.controllers.shards(facts),
       areControllersOff: facts.areControllersOff,
     });

@@ -13,6 +13,7 @@ import { parseServiceRangeFlag, loadServiceRange } from '../control-plane/servic
 import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { loadGatewayCertificates, openServiceAccountTokens } from './cluster-certificates.js';
 import { openBus, retryUntilAvailable } from './connections.js';
+import { awaitMigratedStore } from './migrate-shared-store.js';
 import { servePeerKeys } from './peer-keys.js';
 import { followLayout, openStore } from './store-connections.js';
 import { BoundObjectChecker } from '../auth/bound-objects.js';
@@ -90,6 +91,7 @@ export async function startGateway(
   context.cleanups.push(() => store.close());
   const keyQueries = servePeerKeys(nats, identity, store);
   context.cleanups.push(() => keyQueries.unsubscribe());
+  await awaitMigratedStore(store, options, context);
   const layout = await followLayout(store, context);
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);
@@ -128,7 +130,7 @@ export async function startGateway(
   const { cluster, goawayChance } = options;
   const access = { tokens, certificates, authorization, controls, goawayChance };
   // Without authorization, pods get no tunnel to the API.
-  const advertisesClusterIp = options.advertiseClusterIp && authorization?.isEnforced;
+  const advertisesClusterIp = options.advertiseClusterIp && authorization !== undefined;
   const location = { host, ports: [port], serviceRange, serviceRange6, advertisesClusterIp };
   return container.resolve(ClusterGateway).start({ ...access, ...location, store, cluster }, context);
 }

@@ -43,6 +43,8 @@ import { publishCa } from '../auth/publish-ca.js';
 import { findPeerKeys, servePeerKeys } from './peer-keys.js';
 import { onCaChange } from './ca-watcher.js';
 import { describeMismatches, matchingSettingsOf } from './matching-settings.js';
+import { migrateSharedStore } from './migrate-shared-store.js';
+import { ObjectMigration } from '../control-plane/object-migration.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
@@ -171,6 +173,7 @@ export async function startHostProcess(
   const onWait = (hosts: readonly string[]): void => context.progress.print(describeUnreachableHosts(hosts));
   await retryUntilAvailable(context, () => joinCheck.waitForHosts(name, leases, onWait));
   const peers = await retryUntilAvailable(context, () => joinCheck.findPeers(leases)).finally(() => joinCheck.stop());
+  await migrateSharedStore(store, peers, options, context);
   for (const warning of describeMismatches(settings, peers)) context.progress.print(warning);
   if (peers.some(({ host, isLeaving }) => host === name && !isLeaving))
     context.progress.print(`Warning: another host is running as ${name}. Give each host its own --name.`);
@@ -227,8 +230,10 @@ export async function startHostProcess(
   context.cleanups.push(() => admin.stop());
   chaos?.openHost(admin.faults);
   context.cleanups.push(() => clusterHost.leave());
-  // Archived Events carry their namespace's UID. If this fails, the next Event loads the namespaces.
-  caches.of('namespaces').catch(() => {});
+  // This also loads the namespaces, whose UIDs archived Events carry.
+  const migration = new ObjectMigration({ ...context, store, caches, client });
+  void migration.start();
+  context.cleanups.push(() => migration.stop());
   addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
   context.metrics.host.collect(() => shardSeries(admin.report()));
   if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.

@@ -2,13 +2,10 @@
  * Finds the Service CIDR for a standalone node agent. Pods are given addresses from it, so it must be known before the
  * first pod starts.
  */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
+import { unrecordedServiceRangeOf } from '../../migrations/readers/server/first-release-network.js';
 import type { UpLink } from '../../node-agent/node/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { StatusError } from '../../schemas/errors.js';
-import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
 import { type MachineDependencies, describeRegistrationError } from '../node/machine.js';
 import { persistServiceRange, readServiceRange } from '../node/machine-network.js';
@@ -29,9 +26,8 @@ export async function resolveServiceRange(
   deps: Dependencies,
 ): Promise<string> {
   const { dataDirectory } = deps;
-  const stored = readServiceRange(dataDirectory);
+  const stored = readServiceRange(dataDirectory) ?? unrecordedServiceRangeOf(dataDirectory);
   if (stored !== undefined) return stored;
-  if (existsSync(path.join(dataDirectory, 'agent.json'))) return DEFAULT_SERVICE_RANGE;
   await connected;
   const range = await requestUntilAnswered(link, deps);
   persistServiceRange(dataDirectory, range);
@@ -47,7 +43,7 @@ export async function warnIfServiceRangeChanged(
   own: string,
   { progress, dataDirectory }: Dependencies,
 ): Promise<void> {
-  const range = await requestServiceRange(link).catch(() => own);
+  const range = await link.ask('serviceRange', {}).catch(() => own);
   if (range === own) return;
   const down = commandLine('down', ['--purge', ...dataFlag(dataDirectory)]);
   progress.print(
@@ -61,7 +57,7 @@ async function requestUntilAnswered(link: Link, { clock, progress }: Dependencie
   for (;;) {
     const pauseMs = backoff.next();
     try {
-      return await requestServiceRange(link);
+      return await link.ask('serviceRange', {});
     } catch (error) {
       const isDue = pauseMs >= PAUSE_MS.toSay;
       if (isDue && !isReported && error instanceof Error)
@@ -69,15 +65,5 @@ async function requestUntilAnswered(link: Link, { clock, progress }: Dependencie
       isReported = isDue;
     }
     await sleep(clock, pauseMs);
-  }
-}
-
-/** Hosts of older releases reject this request. Their clusters use the default CIDR. */
-async function requestServiceRange(link: Link): Promise<string> {
-  try {
-    return await link.ask('serviceRange', {});
-  } catch (error) {
-    if (error instanceof StatusError && error.code === 400) return DEFAULT_SERVICE_RANGE;
-    throw error;
   }
 }

@@ -60,26 +60,20 @@ export class ShardHost {
       const minor = kindByType(type)?.sinceMinor;
       return minor ? hosts.filter((host) => membership.servesKindsOf(host, minor)) : hosts;
     };
-    const split = controllers.map((shard) => shard.split());
+    const shards = controllers.flatMap((shard) => shard.split());
     const scaled = {
       byNamespace: new Set(controllers.filter((one) => one.isByNamespace).map(({ name }) => controllerType(name))),
       withAllPods: new Set(['bidder']),
-      splitOff: new Map(
-        split.flatMap(([first, ...others]) =>
-          others.map(({ name }) => [controllerType(name), controllerType(first!.name)]),
-        ),
-      ),
     };
-    const placement = new Placement(collectHomes(actors, split.flat()), this.ports.layout, scaled, candidatesOf);
+    const placement = new Placement(collectHomes(actors, shards), this.ports.layout, scaled, candidatesOf);
     const slotsOf = (type: string) => placement.slotsOf(type);
-    const isSplit = (): boolean => placement.layout?.placesNamespaces ?? false;
     const { transitions } = this;
     const starting = startHost({
       ...this.ports,
       membership,
       placement,
       actors: this.actors,
-      controllers: new ControllerHost({ ...this.ports, shards: controllers, run, slotsOf, isSplit, transitions }),
+      controllers: new ControllerHost({ ...this.ports, shards, run, slotsOf, transitions }),
       kinds: this.kinds,
       caches: this.caches,
       shards: this.shards,

@@ -59,7 +59,7 @@ export function hostSharing(
   const { bus, clock, logger, layout } = ports;
   const membership = new HostMembership({ ...ports, ...identity });
   // A gateway in the same process lists all pods.
-  const routed = layout && !isWatched ? routedFeeds(ports, layout, membership) : undefined;
+  const routed = layout && !isWatched ? routedFeeds(ports, membership) : undefined;
   const { feeds, caches, askOptions } = readerSharing(ports, routed);
   const metadataFeeds = ChangeFeeds.ofMetadata(ports);
   bus.onGap(() => metadataFeeds.resync());
@@ -67,7 +67,7 @@ export function hostSharing(
     feeds,
     caches: { ...caches, metadataFeeds, ...(isWatched ? {} : { windowChangesMax: 0, waitsForStore: false }) },
     askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
-    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds, membership, layout),
+    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds, membership),
     heartbeats: new SharedHeartbeats(bus, clock),
     userMessagesMax: () => (membership.isBehind ? mailbox.behindUserMessagesMax : Number.POSITIVE_INFINITY),
     recordsClock: { monotonic: () => membership.runningMs() },
@@ -75,11 +75,10 @@ export function hostSharing(
   };
 }
 
-function routedFeeds(ports: FeedPorts, layout: ShardLayout, membership: HostMembership): ChangeFeeds {
+function routedFeeds(ports: FeedPorts, membership: HostMembership): ChangeFeeds {
   const route = (type: string): RoutedType =>
     new RoutedType({
       ...ports,
-      layout,
       host: membership.host,
       type,
       announce(routes) {

@@ -1,12 +1,13 @@
 /** Connects a host or a gateway to Redis. Agents do not load this file, and so not the Redis client. */
 import { FollowedFile } from '../../runtime/process/followed-file.js';
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
-import { type LayoutRecord, ShardLayout } from '../../runtime/shards/shard-layout.js';
+import { type ShardCounts, ShardLayout } from '../../runtime/shards/shard-layout.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import type { EncryptionPorts } from '../../runtime/snapshots/encryption/open-encryption.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { StoreRoute } from '../../runtime/snapshots/redis/store-route.js';
 import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
+import { StoreUnavailableError } from '../../runtime/snapshots/snapshot-store.js';
 import { loadEncryption } from '../control-plane/encryption.js';
 import { STORE_ROUTE_FILE } from '../process/machine-directories.js';
 import type { ProcessContext, ProcessPorts } from '../process/process-ports.js';
@@ -50,11 +51,13 @@ export async function openStore(
   }
 }
 
-/** Reads the cluster's storage format and shard counts, and follows them until the process stops. */
+/** Reads the cluster's shard counts, and follows them until the process stops. */
 export async function followLayout(store: RedisStore, context: ProcessContext): Promise<ShardLayout> {
-  const read = async (): Promise<LayoutRecord> => {
+  const read = async (): Promise<ShardCounts> => {
     const [format, counts] = await Promise.all([store.format(), store.shardCounts()]);
-    return { format, counts };
+    // Otherwise a server that has lost the cluster would reset all counts.
+    if (format === 0) throw new StoreUnavailableError('the store has no such cluster');
+    return counts;
   };
   const layout = new ShardLayout(await retryUntilAvailable(context, read), read);
   layout.follow(context.clock);
@@ -78,7 +81,7 @@ export function startLeaseThread(options: ClusterOptions, { clock, logger }: Pro
   return new WorkerLeaseThread({ url, routeFile, username, password, ca: ca?.(), caFile, cluster }, clock, logger);
 }
 
-function followRoute(options: ClusterOptions, { clock }: ProcessPorts): FollowedFile<StoreRoute> | undefined {
+export function followRoute(options: ClusterOptions, { clock }: ProcessPorts): FollowedFile<StoreRoute> | undefined {
   const file = findFollowedFile(options, STORE_ROUTE_FILE);
   return file === undefined ? undefined : new FollowedFile(file, clock);
 }

@@ -2,6 +2,7 @@
  * The cluster's Service CIDRs. The IPv4 one is chosen when the cluster is created; an IPv6 one is added by the first
  * start that specifies it. Neither can change afterwards.
  */
+import { clusterServiceRangeOf } from '../../migrations/readers/server/first-release-network.js';
 import type { IpRange } from '../../schemas/go/ip-address.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
@@ -15,10 +16,7 @@ import {
 import { isInitialized } from './ingress-proxy-switch.js';
 import type { Progress } from '../process/progress.js';
 
-/**
- * A record, because certificates and agents need the CIDR before any API object is served. Clusters of older versions
- * lack it.
- */
+/** A record, because certificates and agents need the CIDR before any API object is served. */
 const RECORD = 'cluster/service-range';
 
 /** Parses `--service-cidr`. Throws a one-line Error. */
@@ -52,8 +50,7 @@ export async function ensureServiceRange({ store, ...options }: ServiceRangeOpti
  * Call this after the CA is created. Throws if a different CIDR was requested, since Services already have addresses.
  */
 export async function loadServiceRange(store: Pick<SnapshotStore, 'getRecord'>, requested?: string): Promise<string> {
-  const stored = await store.getRecord(RECORD);
-  const range = stored ? Buffer.from(stored).toString() : DEFAULT_SERVICE_RANGE;
+  const range = clusterServiceRangeOf(await store.getRecord(RECORD));
   if (requested !== undefined && range !== requested) throwImmutable(range);
   return range;
 }

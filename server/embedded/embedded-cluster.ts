@@ -38,11 +38,7 @@ import { publishCa } from '../auth/publish-ca.js';
 import { firstPemOf } from '../../gateway/access/stored-ca.js';
 import { ControlPlane } from '../control-plane/control-plane.js';
 import { type EncryptionOptions, loadEncryption } from '../control-plane/encryption.js';
-import {
-  isIngressProxyOff,
-  persistIngressProxySwitch,
-  warnAboutUnservedIngresses,
-} from '../control-plane/ingress-proxy-switch.js';
+import { isIngressProxyOff, persistIngressProxySwitch } from '../control-plane/ingress-proxy-switch.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
@@ -54,7 +50,9 @@ import { createPodsApiOpener, publishPodListener } from '../api/pods-api.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import { keepMachineAddress, machineAddress } from '../process/machine-address.js';
 import { runCleanups, type ProcessContext, processPorts } from '../process/process-ports.js';
-import { resolvePolicyEnforcement } from '../control-plane/policy-switch.js';
+import { ObjectMigration } from '../control-plane/object-migration.js';
+import { storeSteps } from '../../migrations/steps/all-steps.js';
+import { runSteps } from '../../migrations/steps/run-steps.js';
 import type { Progress } from '../process/progress.js';
 import { maintainCertificates, whenInvalid } from '../auth/served-certificates.js';
 import { EventLog } from '../process/event-log.js';
@@ -153,6 +151,7 @@ async function startComponents(
   const { containment } = await startContainment(watched, context);
   const areControllersOff = reportControllersOff(watched, context);
   await persistIngressProxySwitch(store, options.edge);
+  await runSteps(storeSteps, { store });
   const fastReplacement = await resolveFastReplacement(store, options.fastReplacement);
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};
   const serviceRange = await ensureServiceRange({ store, requested: requestedRange, progress: options.progress });
@@ -231,18 +230,9 @@ async function startComponents(
   if (!isApiOnly) await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
   const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), context.dataDirectory);
   const network = resolveNetworkSwitch(context.dataDirectory, options.network, isNew);
-  const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
-  const stored = storedOf('networkpolicies.networking.k8s.io');
-  const policies = await resolvePolicyEnforcement({
-    store,
-    requested: options.network,
-    stored,
-    progress: options.progress,
-  });
-  await warnAboutUnservedIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
   const openPort = createKubeletPortOpener(served.server, context.logger);
   // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
-  const openPodsApi = authorization?.isEnforced
+  const openPodsApi = authorization
     ? createPodsApiOpener(served.server, context.logger, (listener) =>
         publishPodListener(served, listener, ensureCertificates),
       )
@@ -257,7 +247,6 @@ async function startComponents(
     isControlPlane: true,
     network,
     services6,
-    policies,
     ingressProxy,
     controlPlaneEndpoints: localServers(host, served.port, dashboardPort),
   };
@@ -284,6 +273,9 @@ async function startComponents(
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
   for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(facts.process);
   const notice = openAccessWarning(authorization);
+  const migration = new ObjectMigration({ ...context, store, caches, client });
+  void migration.start();
+  cleanups.push(() => migration.stop());
   const settled = Promise.all([defaults, controllers.promise]);
   return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice, settled };
 }

@@ -1,11 +1,8 @@
-/**
- * Sets up the pod network and Service routing, and persists their settings in `network.json` in the data directory. New
- * clusters have them on. Upgraded clusters wait until the administrator opts in, because they open ports on the
- * machine.
- */
+/** Sets up the pod network and Service routing, and persists their settings in `network.json` in the data directory. */
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import type { ReservedPorts } from '../../networking/services/reserved-ports.js';
+import { unrecordedNetworkSwitch } from '../../migrations/readers/server/first-release-network.js';
 import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import type { PodInterfaces } from '../../node-agent/containers/pod-interfaces.js';
 import type { NftHostPorts } from '../../node-agent/network/host-ports/nft-host-ports.js';
@@ -34,7 +31,7 @@ interface PersistedNetwork {
   readonly pods?: string;
   /** The node's address for its pods, in place of `pods` if an installed CNI plug-in connects them. */
   readonly gateway?: string;
-  /** The Service CIDR. Older versions always used the default and did not store it. */
+  /** The Service CIDR, once it is known. */
   readonly services?: string;
   /** If `pods` is set but this is not, the file is from a version that supported only nftables. */
   readonly driver?: ServiceDriver;
@@ -45,7 +42,7 @@ interface PersistedNetwork {
 
 interface NetworkDependencies {
   /** Absent if this node takes no part in the pod network. */
-  readonly network?: NetworkSwitch | 'undecided';
+  readonly network?: NetworkSwitch;
   /** The cluster may have other nodes, so the control plane assigns this node's pod CIDR. */
   readonly isMultiNode?: boolean;
   readonly engineLocation?: EngineLocation | undefined;
@@ -95,15 +92,14 @@ export interface MachineNetwork {
 export const networkFile = 'network.json';
 export const policyCheckpointFile = 'network-policies.json';
 
-/** Returns the setting from the flag or the last start, or `undecided` in a cluster created by an older version. */
+/** Returns the setting from the flag or the last start, and persists it. */
 export function resolveNetworkSwitch(
   dataDirectory: string,
   requested: NetworkSwitch | undefined,
   isNew: boolean,
-): NetworkSwitch | 'undecided' {
+): NetworkSwitch {
   const persisted = readPersisted(dataDirectory);
-  const network = requested ?? persisted?.network ?? (isNew ? 'on' : undefined);
-  if (network === undefined) return 'undecided';
+  const network = requested ?? persisted?.network ?? unrecordedNetworkSwitch(isNew);
   if (network !== persisted?.network) persist(dataDirectory, { ...persisted, network });
   return network;
 }
@@ -123,8 +119,6 @@ export async function openNetwork(
   const without = (reason: string): undefined => {
     progress.print(`Service routing is disabled: ${reason} (see docs/guides/services.md).`);
   };
-  if (network === 'undecided')
-    return without('an older version created this cluster; start with --network on to enable it');
   const useContainer = 'start a new cluster with --node-container on';
   if (deps.engineLocation === 'elsewhere')
     return without(
@@ -265,10 +259,7 @@ export async function readPodRanges(dataDirectory: string, clusterId: string): P
 
 export const readServiceRange = (dataDirectory: string): string | undefined => readPersisted(dataDirectory)?.services;
 
-/**
- * Persists the Service CIDR for the next start. Does nothing while the network is undecided, since such a cluster uses
- * the default.
- */
+/** Persists the Service CIDR for the next start. */
 export function persistServiceRange(dataDirectory: string, services: string): void {
   const persisted = readPersisted(dataDirectory);
   if (persisted) persist(dataDirectory, { ...persisted, services });

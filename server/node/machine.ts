@@ -101,7 +101,7 @@ export interface MachineDependencies extends Contained {
     'labels' | 'taints' | 'externalAddress' | 'beforeRegistration' | 'onRefusal' | 'earlierRestarts'
   >;
   /** Absent if pods use only the runtime's own network. */
-  readonly network?: NetworkSwitch | 'undecided';
+  readonly network?: NetworkSwitch;
   /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */
   readonly services6?: string | undefined;
   /** The control plane assigns this node's pod CIDR. */
@@ -110,8 +110,6 @@ export interface MachineDependencies extends Contained {
   readonly ingressProxy?: { readonly host?: string; readonly isOff?: boolean };
   /** The servers whose ports and traffic no Service, Gateway or pod may take. */
   readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
-  /** Whether NetworkPolicies are enforced. */
-  readonly policies?: boolean;
   /** Absent if this process has no gateway to serve the kubelet port. */
   readonly openPort?: OpenKubeletPort;
   /** The kubelet port of a node without a gateway. Closed if absent or 0. */

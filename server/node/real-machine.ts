@@ -90,7 +90,7 @@ export async function startRealMachine(
   const { privileges } = nodeRuntime;
   const { bus, clock, random, turn, logger, clusterId, inContainer } = deps;
   const arePoliciesExternal = external?.policies === 'external';
-  const policies = (deps.policies ?? true) && !arePoliciesExternal;
+  const policies = !arePoliciesExternal;
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const reservedPorts = reservedPortsOf(deps);
@@ -317,14 +317,11 @@ export async function startRealMachine(
   });
   address.watch(() => agent.statusChanged());
   await plugins?.resume();
-  const isUndecided = deps.network === 'undecided';
-  const reportSwitch =
-    isUndecided && (await import('./network-switch-preview.js')).previewNetworkSwitch(agent.feeds, deps);
   const started = agent.start().then(() => void dataPath?.monitor.test());
   return {
     nodeNames: [nodeName],
     agent,
-    registered: reportSwitch ? started.then(reportSwitch) : started,
+    registered: started,
     async stop() {
       address.stop();
       await dataPath?.stop();

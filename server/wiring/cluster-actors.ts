@@ -57,8 +57,6 @@ export interface ClusterFacts {
    * run. Absent for a store that cannot lose commits.
    */
   readonly holdAfterGenerationBumpMs?: number;
-  /** Whether a host of a release for an earlier Kubernetes version is running. Absent in a single process. */
-  readonly hasOlderHosts?: () => boolean;
 }
 
 @injectable()
@@ -73,17 +71,13 @@ export class ClusterActors {
 
   /** Returns the interleaving actors, in start order. */
   definitions(facts: ClusterFacts): readonly ActorDefinition[] {
-    const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0, hasOlderHosts } = facts;
+    const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
     const { caches, heartbeats, sites } = this;
     const podsGeneration = async () => {
       const { cache, release } = caches.borrow('pods', NO_ROUTES);
       return (await cache.finally(release)).storeGeneration;
     };
-    const scheduling = schedulerDefinitions(
-      { holdMs, podsGeneration, hasOlderHosts },
-      scheduler,
-      this.ports.metrics?.scheduler,
-    );
+    const scheduling = schedulerDefinitions({ holdMs, podsGeneration }, scheduler, this.ports.metrics?.scheduler);
     return [
       ...(facts.areControllersOff ? scheduling.map(switchedOff) : scheduling),
       ...nodeLinkDefinitions({

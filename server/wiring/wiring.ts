@@ -26,8 +26,6 @@ import { ActorResourceClient } from '../../runtime/writes/actor-resource-client.
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import { CreationGuards } from '../../runtime/writes/creation-guards.js';
 import { defaultPlugins } from '../../admission/default-plugins.js';
-import { createDenialPublisher } from '../../runtime/writes/denial-publisher.js';
-import { DenialReport } from '../../runtime/writes/denial-report.js';
 import { ProcessAuthorizer } from '../../admission/permissions/process-authorizer.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
@@ -126,15 +124,12 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       kinds: container.resolve(KindCatalog),
       directory: container.resolve(BusDirectory),
     };
-    const [post, denials, authorizer] = [
-      ports.postToWebhook ?? createPostJson(bus),
-      container.resolve(DenialReport),
-      container.resolve(ProcessAuthorizer),
-    ];
+    const post = ports.postToWebhook ?? createPostJson(bus);
+    const authorizer = container.resolve(ProcessAuthorizer);
     choice?.manifests?.follow(clock, ports.logger);
     return new Admission([
       ...defaultPlugins(
-        { ...deps, clock, random, turn, post, denials, authorizer, choice, containment },
+        { ...deps, clock, random, turn, post, authorizer, choice, containment },
         features.flatMap((feature) => feature.plugins ?? []),
       ),
       ...plugins,
@@ -145,13 +140,6 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
     ProcessAuthorizer,
     () => new ProcessAuthorizer(() => createRbacAuthorizer(container.resolve(LiveViews))),
   );
-  provide(container, DenialReport, () => {
-    const process = sharing ? ports.incarnation.replace(/~.*/, '-host') : '';
-    return new DenialReport(
-      clock,
-      createDenialPublisher(() => container.resolve(ComponentClients).clientFor('gateway'), process, ports.logger),
-    );
-  });
   provide(container, CreationGuards, () => {
     const createNamespace = choice?.provideNamespace;
     const provided =

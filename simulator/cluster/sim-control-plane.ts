@@ -20,7 +20,6 @@ import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import type { Authorization } from '../../server/auth/authorization.js';
-import { DenialReport } from '../../runtime/writes/denial-report.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { FIXED_CA, frontProxy, inertCa } from './stand-ins.js';
 import type { Containment } from '../../runtime/containment/containment.js';
@@ -92,7 +91,7 @@ export class SimControlPlane {
     const controlPlane = container.resolve(ControlPlane);
     await controlPlane.start(actorTypes);
     this.controlPlane = controlPlane;
-    if (authorization) await authorization.follow(container.resolve(LiveViews), container.resolve(DenialReport));
+    if (authorization) await authorization.follow(container.resolve(LiveViews));
     const options = container.resolve(ApiServerFactory).gatewayOptions();
     const offered = this.parts.offersTypes ? new OfferedTypes(options, bundles) : undefined;
     this.gateway = new GatewayCore({ ...options, offered, authorizer: authorization?.authorizer });

@@ -185,7 +185,6 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       statusWriter: this.#statusWriter,
       profiles: this.configuration.profiles,
       holdMs: this.hold.holdMs,
-      hasOlderHosts: this.hold.hasOlderHosts,
       signal: this.#stopped.signal,
       award: (won) => this.#volumeWaits.awardOrWait(won),
       onNominated: (won) => this.#placementNominated(won),

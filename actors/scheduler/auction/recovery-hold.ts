@@ -15,8 +15,6 @@ export interface RecoveryHoldOptions {
   /** The maximum duration of the hold. 0 disables it, for the embedded store, which loses no commits. */
   readonly holdMs: number;
   readonly podsGeneration: () => Promise<number>;
-  /** Hosts of an earlier release ignore the guard on ResourceClaims, so no device is allocated while one is running. */
-  readonly hasOlderHosts?: (() => boolean) | undefined;
 }
 
 export const noHold: RecoveryHoldOptions = { holdMs: 0, podsGeneration: () => Promise.resolve(0) };

@@ -35,7 +35,6 @@ interface DeviceSchedulerDependencies {
   readonly views: DeviceViews;
   readonly nodes: View<NodeFacts>;
   readonly holdMs: number;
-  readonly hasOlderHosts: (() => boolean) | undefined;
   readonly signal: AbortSignal;
   /** Devices may have become available. */
   wake(): void;
@@ -53,7 +52,7 @@ export class DeviceScheduler {
 
   constructor(private readonly deps: DeviceSchedulerDependencies) {
     const { self, views, signal } = deps;
-    const state = (this.state = new DeviceState(views, (uid) => this.#survey.devicesOf(uid), deps.hasOlderHosts));
+    const state = (this.state = new DeviceState(views, (uid) => this.#survey.devicesOf(uid)));
     const survey = (this.#survey = new NodeSurvey({ ...deps, state, onChange: () => this.wake() }));
     this.#writer = new ClaimWriter(self, views, signal, () => this.isReady() && this.wake());
     const allocate = (pod: Pod, hasExtendedClaim: boolean) => this.#allocateBound(pod, hasExtendedClaim);

@@ -24,7 +24,6 @@ const WORK_MAX = 2_000_000;
 /** The largest number of alternatives in `firstAvailable`. */
 const RANKS = 8;
 const UNREADABLE = 'cannot allocate devices while a ResourceClaim, ResourceSlice or DeviceTaintRule is unreadable';
-const OLDER_HOSTS = 'cannot allocate devices until all control-plane hosts are upgraded';
 
 /** The allocations that a pod needs on one node. They count as used until the plan is forgotten. */
 export interface DevicePlan {
@@ -44,7 +43,6 @@ export class DeviceState {
   constructor(
     readonly views: DeviceViews,
     private readonly prepared: (claimUid: string) => readonly AllocatedDevice[] | undefined,
-    private readonly hasOlderHosts = () => false,
   ) {
     this.inventory = new Inventory(views);
   }
@@ -107,7 +105,7 @@ export class DeviceState {
     if (!allocated.every(({ allocation }) => isAvailableOn(allocation, node))) return NOT_AVAILABLE;
     const { claims, slices, taintRules } = this.views;
     if (wanted.length > 0 && [claims, slices, taintRules].some((view) => findUnreadable(view))) return UNREADABLE;
-    return this.hasOlderHosts() ? OLDER_HOSTS : undefined;
+    return undefined;
   }
 
   /** Returns undefined if the budget is exhausted. */

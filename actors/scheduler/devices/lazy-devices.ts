@@ -28,7 +28,6 @@ export interface DeviceDependencies {
   readonly statusWriter: PodStatusWriter;
   readonly profiles: ReadonlyMap<string, SchedulerProfile>;
   readonly holdMs: number;
-  readonly hasOlderHosts: (() => boolean) | undefined;
   readonly signal: AbortSignal;
   /** The next step for placements whose claims are reserved. */
   readonly award: (won: readonly Placement[]) => Promise<void>;

@@ -15,7 +15,7 @@ import { nameAndNamespaceOf } from '../../matching/write-names.js';
 import { nameForDenial } from '../../../runtime/writes/name-for-denial.js';
 
 type Owner = NonNullable<KubeObject['metadata']['ownerReferences']>[number];
-type Asked = Omit<AccessQuestion, 'user' | 'isQuestion'>;
+type Asked = Omit<AccessQuestion, 'user'>;
 
 const ownersOf = (object: KubeObject | undefined): readonly Owner[] => object?.metadata?.ownerReferences ?? [];
 
@@ -47,7 +47,7 @@ export function ownerReferencesPermissionEnforcement(
     const { definition, operation, subresource, originator } = request;
     const { username: name, uid, groups, extra } = originator;
     const isAllowed = async (question: Asked) =>
-      authorizer.authorize({ ...question, user: { name, uid, groups, extra }, isQuestion: true });
+      authorizer.authorize({ ...question, user: { name, uid, groups, extra } });
     const nameAndNamespace = nameAndNamespaceOf(request);
     if (operation !== 'CREATE') {
       const { group, version, plural: resource } = definition;

@@ -1,4 +1,4 @@
-/** Defines `troupe access`, which reports and enforces access rules in a cluster created by an older version. */
+/** Defines `troupe access`, which prepares the upgrade of a cluster that does not enforce access rules. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
@@ -7,7 +7,9 @@ import { parseJsonFormat } from '../../flags/shared-flags.js';
 export function addAccess(program: Command): void {
   const access = program
     .command('access')
-    .description('Preview and enforce access rules (RBAC, quotas, admission) in a cluster created by an older version')
+    .description(
+      'Preview and enforce access rules (RBAC, quotas, admission) before you upgrade a cluster that ignores them',
+    )
     .helpCommand(false);
   withCluster(access.command('report'))
     .description('List the requests that would have been denied, and by which rule')

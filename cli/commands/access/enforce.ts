@@ -1,16 +1,12 @@
-/**
- * `troupe access enforce`: switches a cluster created by an older version from reporting access violations to denying
- * them.
- */
-import { setTimeout as pause } from 'node:timers/promises';
-import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
+/** `troupe access enforce`: makes a cluster of release 0.3.0 deny what it has only reported, before its upgrade. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { fetchAccessReport } from './report.js';
+import { ForegroundClock, pollUntil } from '../../../runtime/process/clock.js';
+import { ENFORCED, hasEnforcedAnnotation } from '../../../schemas/kinds/core/enforcement.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { fetchAccessReport, KUBE_SYSTEM_PATH } from './report.js';
 
-const propagationTimeoutMs = 5_000;
-const pollIntervalMs = 200;
+const PROPAGATION = { deadlineMs: 5_000, intervalMs: 200 };
 
 /** Idempotent. Throws a one-line Error. */
 export async function enforce(options: ConnectOptions): Promise<void> {
@@ -23,12 +19,11 @@ export async function enforce(options: ConnectOptions): Promise<void> {
 }
 
 async function enableEnforcement(client: ClusterClient): Promise<string[]> {
-  const namespacePath = `/api/v1/namespaces/${ENFORCED.namespace}`;
-  if (isEnforced(await client.get<KubeObject>(namespacePath)))
+  if (hasEnforcedAnnotation(await client.get<KubeObject>(KUBE_SYSTEM_PATH)))
     return ['Access rules are already enforced.', ...(await warnIfStillOpen(client))];
   const { refusals } = await fetchAccessReport(client);
   const body = { metadata: { annotations: { [ENFORCED.annotation]: 'true' } } };
-  await client.json('PATCH', namespacePath, { body, contentType: 'application/merge-patch+json' });
+  await client.json('PATCH', KUBE_SYSTEM_PATH, { body, contentType: 'application/merge-patch+json' });
   const users = new Set(refusals.map(({ who }) => who)).size;
   return [
     'Access rules are now enforced: RBAC, quotas, limit ranges, Pod Security, admission webhooks and policies.',
@@ -52,11 +47,11 @@ async function warnIfStillOpen(client: ClusterClient): Promise<string[]> {
     kind: 'SubjectAccessReview',
     spec: { user: 'somebody without roles', resourceAttributes },
   };
-  for (let waitedMs = 0; waitedMs < propagationTimeoutMs; waitedMs += pollIntervalMs) {
-    const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
+  const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
+  const isDenied = await pollUntil(new ForegroundClock(), PROPAGATION, async () => {
     const { status } = await client.json<{ status: { allowed: boolean } }>('POST', path, { body: review });
-    if (!status.allowed) return [];
-    await pause(pollIntervalMs);
-  }
+    return !status.allowed;
+  });
+  if (isDenied) return [];
   return ['Warning: this gateway still allows all requests. Restart it without --authorization-mode=AlwaysAllow.'];
 }

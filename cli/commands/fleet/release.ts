@@ -5,7 +5,7 @@ import { isOutOfService, RELEASE_TAINT } from '../../../schemas/kinds/core/node-
 import { keyOfObject, type Node, type Pod } from '../../../schemas/meta/object.js';
 import { tolerates } from '../../../schemas/meta/tolerations.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
-import { formatNames } from '../../../server/control-plane/policy-switch.js';
+import { summarizeNames } from '../../../schemas/findings/finding.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -76,13 +76,13 @@ async function reportRelease(client: ClusterClient, node: string, pods: readonly
     if (left.length === 0) break;
     if (performance.now() - startMs > WAIT_MS)
       throw new Error(
-        `timed out waiting for the deletion of ${formatNames(left.map(keyOfObject))}: the cluster keeps trying; see \`${followUpLine('problems', [])}\``,
+        `timed out waiting for the deletion of ${summarizeNames(left.map(keyOfObject))}: the cluster keeps trying; see \`${followUpLine('problems', [])}\``,
       );
   }
   stdout.line(`Released ${leaving.size} pod${leaving.size === 1 ? '' : 's'} of ${node}, and its CSI volumes.`);
   if (staying.length > 0)
     stdout.line(
-      `These stay, because they tolerate the out-of-service taint: ${formatNames(staying.map(keyOfObject))}.`,
+      `These stay, because they tolerate the out-of-service taint: ${summarizeNames(staying.map(keyOfObject))}.`,
     );
   stdout.line(
     `Built-in volumes stay on the machine; \`${followUpLine('problems', [])}\` lists the pods that need them.`,

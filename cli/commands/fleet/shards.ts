@@ -4,13 +4,14 @@ import { findType } from '../../../fleet/store/type-name.js';
 import {
   byNameFlag,
   CONTROLLERS,
+  DEFAULT_CONTROLLER_SHARDS,
   isShardCount,
   NAMESPACE_TYPES,
   ShardLayout,
 } from '../../../runtime/shards/shard-layout.js';
 import type { ClusterFormat } from '../../../runtime/snapshots/redis/cluster-format.js';
 import { storedKinds } from '../../../schemas/kind-registry.js';
-import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
+import { assertFormatMigrated } from '../../../migrations/steps/storage-format.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
 
@@ -42,11 +43,6 @@ export async function setShards(
   if (!isShardCount(count))
     throw new Error(`${JSON.stringify(text)} is not a valid shard count: use 1, 2, 4, 8, 16, 32 or 64`);
   return withFormat(storeAccess(options), async (store) => {
-    const format = await store.inUse();
-    if (format < SCALE_OUT_FORMAT)
-      throw new Error(
-        `shard counts are fixed in storage format ${format}: run \`${commandLine('upgrade', ['finish'])}\` first`,
-      );
     const all = await readCounts(store);
     const names = all.map((known) => known.name);
     const name = findType(given, names) ?? given;
@@ -57,20 +53,16 @@ export async function setShards(
     if (by !== before.by && !NAMESPACE_TYPES.has(name))
       throw new Error(`${name} can only be divided by ${before.by}: omit --by`);
     const hasChoice = NAMESPACE_TYPES.has(name);
-    if (options.by && hasChoice && format < NAMESPACE_FORMAT)
-      throw new Error(
-        `${name} are always divided by name in storage format ${format}: omit --by, or run \`${commandLine('upgrade', ['finish'])}\` first`,
-      );
     const counts = new Map([[name, count]]);
     if (options.by && hasChoice) counts.set(byNameFlag(name), by === 'name' ? 1 : 0);
-    const after = new ShardLayout({ format, counts: new Map([...(await store.shardCounts()), ...counts]) });
+    const after = new ShardLayout(new Map([...(await store.shardCounts()), ...counts]));
     // The default of a type that is divided by namespace follows the controllers' count. A stored 0 selects it.
     if (hasChoice && count === after.defaultSlotsOf(name)) counts.set(name, 0);
     await store.setShardCounts(counts);
     if (before.shards === count && by === before.by) return `The shard count of ${name} is already ${count}.\n`;
     const change =
       by === before.by ? `${before.shards} to ${count}` : `${before.shards} by ${before.by} to ${count} by ${by}`;
-    const note = by === 'namespace' && format >= NAMESPACE_FORMAT ? PLACEMENT_NOTE : '';
+    const note = by === 'namespace' ? PLACEMENT_NOTE : '';
     return `Changed the shard count of ${name} from ${change}. The hosts apply it within a few seconds.\n${note}${describeMisplaced(after)}`;
   });
 }
@@ -87,11 +79,12 @@ function describeMisplaced(layout: ShardLayout): string {
 
 async function readCounts(store: ClusterFormat): Promise<readonly ShardCount[]> {
   const [format, types, set] = await Promise.all([store.inUse(), store.types(), store.shardCounts()]);
+  assertFormatMigrated(format, commandLine('upgrade', ['finish']));
   // Custom types have an API group. The types of actors and controllers have none.
   const resources = new Set([...storedKinds.map(({ type }) => type), ...types.filter((type) => type.includes('.'))]);
-  const layout = new ShardLayout({ format, counts: set });
+  const layout = new ShardLayout(set);
   return [
-    { name: CONTROLLERS, shards: layout.controllerShards, default: layout.defaultControllerShards, by: 'namespace' },
+    { name: CONTROLLERS, shards: layout.controllerShards, default: DEFAULT_CONTROLLER_SHARDS, by: 'namespace' },
     ...[...resources].sort().map(
       (name): ShardCount => ({
         name,

@@ -47,7 +47,7 @@ export class InProcessBackends implements Backends {
         return user;
       },
       async authorize(attributes) {
-        const decision = await core.server.deps.authorizer.authorize({ ...attributes, isQuestion: true });
+        const decision = await core.server.deps.authorizer.authorize(attributes);
         if (!decision.allowed) throw denialError(decision, attributes);
       },
     };

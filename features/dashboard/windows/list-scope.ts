@@ -67,8 +67,7 @@ async function findScope(call: QueryCall, isNamespaced: boolean): Promise<Decide
   if (named.length === 1) return { ...first, scope: { namespaces: named } };
   const namespaces: string[] = [];
   for await (const namespace of eachNamespace(deps, named.length > 0 ? named : await allNamespaces(deps)))
-    if ((await decideList(deps, { ...attributes, namespace, isQuestion: true })).decision.allowed)
-      namespaces.push(namespace);
+    if ((await decideList(deps, { ...attributes, namespace })).decision.allowed) namespaces.push(namespace);
   const forbidden = named.filter((name) => !namespaces.includes(name));
   const scope = { namespaces, ...(forbidden.length > 0 && { forbidden }) };
   if (namespaces.length === 0) {

@@ -37,7 +37,7 @@ async function authorize(call: QueryCall): Promise<Access> {
   const scope = await authorizeScope(call, true);
   // Constrained impersonation has only checked that the request may list pods.
   if (isImpersonating(call.request)) return { scope, mayListNodes: false };
-  const question = { ...call.attributes, resource: 'nodes', namespace: undefined, isQuestion: true };
+  const question = { ...call.attributes, resource: 'nodes', namespace: undefined };
   return { scope, mayListNodes: (await decideList(call.deps, question)).decision.allowed };
 }
 

@@ -44,7 +44,7 @@ async function findNamespaces({ deps, attributes }: QueryCall): Promise<UserName
     digest.update(JSON.stringify([namespace, rules]));
   }
   const question = { ...attributes, verb: 'list', group: '', resource: 'namespaces', namespace: undefined };
-  const isComplete = (await decideList(deps, { ...question, isQuestion: true })).decision.allowed;
+  const isComplete = (await decideList(deps, question)).decision.allowed;
   const rulesDigest = digest.digest('hex').slice(0, 16);
   const [namespaces, entries] = [isComplete ? all : bound, await deps.caches.of('namespaces')];
   const hasFederation = namespaces.some(

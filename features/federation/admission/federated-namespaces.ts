@@ -37,7 +37,7 @@ export async function requirePermission(
   purpose: string,
 ): Promise<void> {
   const user = { name: username, uid, groups, extra };
-  const question = { user, version: '', subresource: undefined, ...subject, isQuestion: true } as const;
+  const question = { user, version: '', subresource: undefined, ...subject } as const;
   if ((await authorizer.authorize(question)).allowed) return;
   throw new ForbiddenError(
     { group: definition.group, resource: definition.plural, name: object!.metadata.name },

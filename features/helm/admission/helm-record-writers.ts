@@ -29,21 +29,22 @@ export const helmRecordWriters = (authorizer: AdmissionAuthorizer): AdmissionPlu
     const { username: name, groups } = originator;
     if (!object || !isRecord(object)) return undefined;
     const sent = writersTextOf(object);
+    const onlyWriter = formatWriters([{ name, groups }]);
     // This is what the first round makes of an acceptance.
-    if (round === 2 && sent === formatWriters([{ name, groups }])) return undefined;
+    if (round === 2 && sent === onlyWriter) return undefined;
     const withWriter = (text: string | undefined): string => formatWriters([...parseWriters(text), { name, groups }]);
     // Otherwise a restore from a backup would accept every record.
     if (!oldObject && sent !== undefined && sent !== ACCEPT)
       return mayNameWriters(authorizer, originator).then((may) =>
-        annotated(object, withWriter(may ? sent : undefined)),
+        annotated(object, may ? withWriter(sent) : onlyWriter),
       );
     // On other Secrets, anyone can set the annotation.
     const old = sent !== ACCEPT && oldObject && isRecord(oldObject) ? oldObject : undefined;
-    if (old && sent?.startsWith('[') === false) warnings.push(`${HELM_WRITERS} can only be set to "${ACCEPT}"`);
+    if (!old) return annotated(object, onlyWriter);
+    if (sent?.startsWith('[') === false) warnings.push(`${HELM_WRITERS} can only be set to "${ACCEPT}"`);
     // Earlier writers stay, because a later one may have kept their content.
-    const text =
-      old && deepEqual(contentOf(old), contentOf(object)) ? writersTextOf(old) : withWriter(writersTextOf(old));
-    return annotated(object, text);
+    const isSame = deepEqual(contentOf(old), contentOf(object));
+    return annotated(object, isSame ? writersTextOf(old) : withWriter(writersTextOf(old)));
   },
 });
 
@@ -61,6 +62,6 @@ async function mayNameWriters(
   const question = { user: { name: username, uid, groups, extra }, verb: 'impersonate', group: '', version: 'v1' };
   const all = { subresource: undefined, namespace: undefined, name: undefined };
   for (const resource of ['users', 'groups'])
-    if (!(await authorizer.authorize({ ...question, ...all, resource, isQuestion: true })).allowed) return false;
+    if (!(await authorizer.authorize({ ...question, ...all, resource })).allowed) return false;
   return true;
 }

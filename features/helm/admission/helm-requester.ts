@@ -34,7 +34,7 @@ export const helmChartPermissions = (authorizer: AdmissionAuthorizer): Admission
     ] as const;
     for (const [verb, resource, namespace, name] of needed) {
       const question = { user, verb, group: '', version: 'v1', resource, subresource: undefined, namespace, name };
-      if ((await authorizer.authorize({ ...question, isQuestion: true })).allowed) continue;
+      if ((await authorizer.authorize(question)).allowed) continue;
       throw new ForbiddenError(
         { group: HELM_GROUP, resource: 'helmcharts', name: chart.metadata.name },
         `User "${username}" must be allowed to ${verb} ${resource}${name ? ` "${name}"` : ''} in the namespace "${namespace}"`,

@@ -31,7 +31,7 @@ export async function listProblems(call: QueryCall): Promise<ApiResponse> {
     throw new BadRequestError(`logLines must be between 0 and ${LOG_LINES_MAX}`);
   if (namespace !== undefined) await checkNamespace(deps, namespace);
   const mayList: ProblemQuery['mayList'] = async ({ group, version, plural: resource }, within) => {
-    const question = { ...attributes, user, group, version, resource, namespace: within, isQuestion: true };
+    const question = { ...attributes, user, group, version, resource, namespace: within };
     return (await deps.authorizer.authorize(question)).allowed;
   };
   const finder = finders.get(deps) ?? new ProblemFinder({ ...deps, kinds: deps.catalog, bus: deps.nodeStreams });

@@ -95,6 +95,22 @@ function findTakenDomain(ingress: KubeObject): Finding {
   };
 }
 
+/** Another controller may serve an Ingress without a class, and then gives it an address. */
+function findUnserved(ingress: KubeObject): Finding[] {
+  if (ingress['status']?.loadBalancer?.ingress?.length > 0) return [];
+  return [
+    {
+      reason: 'IngressNotServed',
+      sinceMs: timeOr(ingress),
+      graceMs: GRACE_MS,
+      cause: 'Nothing serves it: the cluster has no IngressClass.',
+      advice: 'Start Troupe with --edge on, or install an ingress controller.',
+      unless: async (lookup, list) =>
+        (await list('ingressclasses.networking.k8s.io')).length > 0 || isForMembers(ingress, lookup),
+    },
+  ];
+}
+
 export function findInIngress(ingress: KubeObject): Finding[] {
   const { defaultBackend, rules = [], tls = [] } = ingressSpecOf(ingress);
   const { annotations = {}, deletionTimestamp } = ingress.metadata;
@@ -103,6 +119,7 @@ export function findInIngress(ingress: KubeObject): Finding[] {
   const services = new Map(backends.flatMap((one) => one?.service ?? []).map((one) => [JSON.stringify(one), one]));
   const requested = (annotations[CLUSTER_ISSUER] ?? annotations['cert-manager.io/issuer']) ? tls : [];
   return [
+    ...findUnserved(ingress),
     ...[...services.values()].flatMap((service) => findMissingBackend(ingress, service)),
     ...requested.flatMap(({ secretName }) => (secretName ? findUnrequestedCertificate(ingress, secretName) : [])),
     ...(stackOf(ingress) ? tls : []).flatMap(({ secretName, hosts = [] }) =>

@@ -1,5 +1,6 @@
 /** Finds the Services and NetworkPolicies that nodes do not implement as written. */
 import { compilePolicy, type NetworkPolicy } from '../../../networking/policies/compile-policy.js';
+import { ignoresPolicies } from '../../../networking/policies/enforcement.js';
 import { portText } from '../../../networking/services/frontends.js';
 import {
   contestedAddressesOf,
@@ -15,15 +16,35 @@ import type { KubeObject, Node } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { conditionWith, type Finding, sinceOf, timeOr } from './finding.js';
+import { isForMembers } from './member-workload-findings.js';
 
 /** The endpoints of a Service that could have this many are not counted, so most searches read no EndpointSlices. */
 const ENDPOINTS_MAX = 50_000;
 
 export function findInNetworkPolicy(object: KubeObject): Finding[] {
   const { problem } = compilePolicy(object as NetworkPolicy, () => '');
-  if (!problem) return [];
+  return [...(problem ? [tooLargePolicy(object, problem)] : []), unenforcedPolicy(object)];
+}
+
+function tooLargePolicy(policy: KubeObject, problem: string): Finding {
   const cause = `Its pods are isolated, and ${problem}.`;
-  return [{ reason: 'NetworkPolicyTooLarge', sinceMs: timeOr(object), cause, advice: 'Use fewer peers or ports.' }];
+  return { reason: 'NetworkPolicyTooLarge', sinceMs: timeOr(policy), cause, advice: 'Use fewer peers or ports.' };
+}
+
+const ignoringNodes = new WeakMap<CacheEntry, boolean>();
+
+const isIgnoringNode = (node: CacheEntry): boolean =>
+  ignoringNodes.getOrInsertComputed(node, () => ignoresPolicies(node.object));
+
+function unenforcedPolicy(policy: KubeObject): Finding {
+  return {
+    reason: 'NetworkPolicyNotEnforced',
+    sinceMs: timeOr(policy),
+    cause: 'It has no effect on a node whose pod network is off.',
+    advice: 'Start that node with --network on, as root, and recreate its pods.',
+    command: 'troupe network',
+    unless: async (lookup, list) => !(await list('nodes')).some(isIgnoringNode) || isForMembers(policy, lookup),
+  };
 }
 
 export function findLostAddresses(node: KubeObject): Finding[] {

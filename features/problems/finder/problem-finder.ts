@@ -1,6 +1,7 @@
 /** Applies the rules to the caches. It does nothing between searches, and parses only objects that have changed. */
 import type { Bus } from '../../../bus/bus.js';
 import type { HostClockOffset } from '../../../schemas/clock-offset.js';
+import type { UnsupportedHost } from '../../../schemas/messages/hosts.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { keyOf, type Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -25,6 +26,7 @@ import { type FindHostFailure, findUnreachableHosts } from './unreachable-hosts.
 import { UnknownVolumes } from './unknown-volumes.js';
 import { UnmigratedObjects } from './unmigrated-objects.js';
 import { findUnplacedObjects } from './unplaced-objects.js';
+import { reportUnsupportedHosts } from './unsupported-host-reports.js';
 import { VolumeReports } from './volume-reports.js';
 import { findPodsOfRemovedNodes, findWaitingPods } from './waiting-pods.js';
 
@@ -36,6 +38,7 @@ export interface ProblemFinderDependencies extends ContainmentSources {
   readonly bus?: Pick<Bus, 'openStream'> | undefined;
   readonly findHostFailure?: FindHostFailure | undefined;
   readonly findClockOffsets?: (() => readonly HostClockOffset[]) | undefined;
+  readonly findUnsupportedHosts?: (() => readonly UnsupportedHost[]) | undefined;
 }
 
 /** Parsing this many objects takes about 10 ms, after which other requests get their turn. */
@@ -136,7 +139,8 @@ export class ProblemFinder {
     ];
     const all = ofFleet.some(({ finding }) => finding.reason === 'StoreServerDown') ? ofFleet : [...ofFleet, ...own];
     const clocks = await reportClockOffsets(this.deps.findClockOffsets?.() ?? [], scope, nowMs);
-    return [...all, ...clocks, ...(await findUnreachableHosts(this.deps.findHostFailure, scope, nowMs))];
+    const outdated = await reportUnsupportedHosts(this.deps.findUnsupportedHosts?.() ?? [], scope, nowMs);
+    return [...all, ...clocks, ...outdated, ...(await findUnreachableHosts(this.deps.findHostFailure, scope, nowMs))];
   }
 
   /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */

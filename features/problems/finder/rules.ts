@@ -2,6 +2,7 @@
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { FEDERATED_NAMESPACES } from '../../../schemas/log-sinks/log-sink.js';
 import { controllerOf, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
+import { findInProposedBindings, isProposedBindings } from './access-findings.js';
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
 import { findInMember, findInPlacement, withPropagation } from './federation-findings.js';
 import { findFaults, findOutage } from './fault-findings.js';
@@ -79,6 +80,7 @@ export const rules: readonly Rule[] = [
   { type: 'secrets', find: findInSecret, concerns: ({ fields }) => fields?.['type'] === 'kubernetes.io/tls' },
   { type: 'secrets', find: findInFormerMachine, concerns: isFormerMachine },
   { type: 'secrets', find: findInWorkerRollout, concerns: isWorkerRollout },
+  { type: 'secrets', find: findInProposedBindings, concerns: isProposedBindings },
   { type: 'namespaces', find: findInNamespace },
   {
     type: 'apiservices.apiregistration.k8s.io',

@@ -49,7 +49,7 @@ async function readAccessFacts({ caches, authorizer, anonymous }: GatewayDepende
   };
   const readsSecrets = async (user: User, verb: string, namespace?: string): Promise<boolean> => {
     const secrets = { group: '', version: 'v1', resource: 'secrets', subresource: undefined, name: undefined };
-    return (await authorizer.authorize({ ...secrets, user, verb, namespace, isQuestion: true })).allowed;
+    return (await authorizer.authorize({ ...secrets, user, verb, namespace })).allowed;
   };
   const admitsAnonymous = anonymous?.isEnabled === true && (anonymous.paths?.includes('/api/v1/secrets') ?? true);
   return {

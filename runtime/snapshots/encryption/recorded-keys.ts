@@ -32,7 +32,7 @@ export async function recordKeys(store: SnapshotStore, keys: readonly KeyIdentit
 export interface PeerKeys {
   /** Its role and name, such as `gateway m1`. */
   readonly process: string;
-  /** The keys with which it can decrypt. Absent for a host that has not answered, such as one of an earlier release. */
+  /** The keys with which it can decrypt. Absent for a host that has not answered. */
   readonly keys?: readonly KeyIdentity[];
 }
 

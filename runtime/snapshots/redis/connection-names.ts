@@ -2,7 +2,8 @@
  * The names of hosts' and gateways' connections in Redis' client list. Every release names its connections, so the list
  * shows all processes, with the versions of those that report one.
  */
-import { type Release, DEFAULT_FORMAT } from '../../../schemas/release.js';
+import { recordedFormatOf } from '../../../migrations/readers/schemas/first-format.js';
+import type { Release } from '../../../schemas/release.js';
 import { hostOf } from '../incarnation.js';
 
 export interface StoreClient {
@@ -32,8 +33,8 @@ export function parseStoreClients(list: string, cluster: string, database: strin
   );
   const links = [...list.matchAll(line)];
   const writers = new Set(links.flatMap(([, use, incarnation]) => (use === 'writes' ? incarnation : [])));
-  const users = links.map(([, , incarnation = '', version, format = DEFAULT_FORMAT]): StoreClient => {
-    const own = { version, format: Number(format) };
+  const users = links.map(([, , incarnation = '', version, format]): StoreClient => {
+    const own = { version, format: recordedFormatOf(format) };
     return writers.has(incarnation)
       ? { role: 'host', name: hostOf(incarnation), ...own }
       : { role: 'gateway', name: incarnation, ...own };

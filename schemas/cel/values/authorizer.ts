@@ -26,7 +26,6 @@ export interface AccessQuestion {
   readonly path?: string;
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
-  readonly isQuestion: true;
 }
 
 export interface AccessAnswer {
@@ -48,7 +47,7 @@ const NOTHING = {
   name: undefined,
 } as const;
 
-type AccessTarget = Omit<AccessQuestion, 'user' | 'verb' | 'isQuestion'>;
+type AccessTarget = Omit<AccessQuestion, 'user' | 'verb'>;
 
 /** Authorization values cannot be compared. */
 abstract class AuthorizationValue extends Extension {
@@ -79,7 +78,7 @@ export class Authorizer extends AuthorizationValue {
   }
 
   decide(verb: string, target: AccessTarget): Decision {
-    return new Decision(this.checkAccess({ user: this.user, verb, ...target, isQuestion: true }));
+    return new Decision(this.checkAccess({ user: this.user, verb, ...target }));
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The annotation that makes a cluster enforce limits and policies. New clusters get it at bootstrap, and an
- * administrator can add it to older ones.
+ * Release 0.3.0 enforces RBAC and admission rules only while kube-system has this annotation. This release always
+ * enforces them, and keeps the annotation for the gateways that run during an upgrade or after a rollback.
  */
 import type { KubeObject } from '../../meta/object.js';
 
@@ -9,5 +9,10 @@ export const ENFORCED = {
   annotation: 'access.troupe.dev/enforced',
 } as const;
 
-export const isEnforced = (kubeSystem: KubeObject | undefined): boolean =>
-  kubeSystem?.metadata.annotations?.[ENFORCED.annotation] === 'true';
+export const hasEnforcedAnnotation = (kubeSystem: KubeObject): boolean =>
+  kubeSystem.metadata.annotations?.[ENFORCED.annotation] === 'true';
+
+export function withEnforcedAnnotation(kubeSystem: KubeObject): KubeObject {
+  const annotations = { ...kubeSystem.metadata.annotations, [ENFORCED.annotation]: 'true' };
+  return { ...kubeSystem, metadata: { ...kubeSystem.metadata, annotations } };
+}

@@ -3,6 +3,7 @@
  * records each charge until its controller has observed the write's outcome; otherwise a recount of the stored objects
  * would lose it.
  */
+import { FORMER_CHARGES_KEY } from '../../../migrations/readers/schemas/kinds/quota/former-charges.js';
 import { quota as limits } from '../../limits.js';
 import type { QuotaAccounting, Charge, QuotaUsage } from '../../messages/quota-accounting.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -13,9 +14,7 @@ import type { Amounts } from './usage.js';
 import { STATE_PREFIX, withState } from '../../meta/state-annotations.js';
 
 const CHARGES = `${STATE_PREFIX}charges`;
-/** Processes of earlier versions look for their charges under this key. */
-const LEGACY_KEY = 'quota.troupe.dev/charges';
-export const CHARGES_ANNOTATIONS: readonly string[] = [CHARGES, LEGACY_KEY];
+export const CHARGES_ANNOTATIONS: readonly string[] = [CHARGES, FORMER_CHARGES_KEY];
 
 interface Pending {
   readonly atMs: number;
@@ -98,7 +97,7 @@ export function applyAccounting(quota: ResourceQuota, message: QuotaAccounting, 
   }
   const next = {
     ...quota,
-    metadata: withCharges(quota.metadata, pending, message.readsStateKey ? CHARGES : LEGACY_KEY),
+    metadata: withCharges(quota.metadata, pending),
     status: { ...quota.status, ...(hard && { hard, used }) },
   };
   return deepEqual(next, quota) ? quota : next;
@@ -121,14 +120,10 @@ function withPending({ used }: QuotaUsage, pending: ReadonlyMap<string, Pending>
 }
 
 /** Drops the oldest charges if there are too many. They are the most likely to be stored and counted already. */
-function withCharges(
-  metadata: KubeObject['metadata'],
-  pending: ReadonlyMap<string, Pending>,
-  key: string,
-): KubeObject['metadata'] {
+function withCharges(metadata: KubeObject['metadata'], pending: ReadonlyMap<string, Pending>): KubeObject['metadata'] {
   const kept = [...pending].slice(-limits.chargesMax);
   const text = kept.length > 0 ? JSON.stringify(Object.fromEntries(kept)) : undefined;
-  return withState(metadata, { [LEGACY_KEY]: undefined, [CHARGES]: undefined, [key]: text });
+  return withState(metadata, { [FORMER_CHARGES_KEY]: undefined, [CHARGES]: text });
 }
 
 /** Keeps the charges on `next`, in place. Otherwise a client that replaces the annotations would refund them. */

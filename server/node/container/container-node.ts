@@ -149,7 +149,7 @@ class ContainerNode {
   }
 
   #startMessage(): NodeStart {
-    const { clusterId, serviceRange, services6, network, policies, controlPlaneEndpoints } = this.deps;
+    const { clusterId, serviceRange, services6, network, controlPlaneEndpoints } = this.deps;
     const { ingressProxy, openPodsApi } = this.deps;
     return {
       choice: this.options.choice,
@@ -159,7 +159,6 @@ class ContainerNode {
         serviceRange,
         services6,
         network,
-        policies,
         controlPlaneEndpoints,
       },
       clientHost: hostname().toLowerCase(),

@@ -16,7 +16,7 @@ export interface NodeStart {
   readonly choice: MachineChoice & StallLimitFlag;
   readonly context: Pick<
     MachineDependencies,
-    'clusterId' | 'serviceRange' | 'services6' | 'network' | 'policies' | 'controlPlaneEndpoints'
+    'clusterId' | 'serviceRange' | 'services6' | 'network' | 'controlPlaneEndpoints'
   > & {
     readonly name: string;
   };

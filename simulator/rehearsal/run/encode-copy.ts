@@ -1,7 +1,6 @@
 /** Writes a copy straight into a store. Through the API, objects would lose their UIDs and status. */
 import { copyStore } from '../../../runtime/snapshots/copy-store.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
-import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
 import { encodeCanonical } from '../../../schemas/meta/canonical.js';
 import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
 import { type ClusterCopy, isStoredType } from '../model/cluster-copy.js';
@@ -17,9 +16,6 @@ export function encodeCopy(copy: ClusterCopy): (store: SnapshotStore) => Promise
     metadata.ownerReferences &&= metadata.ownerReferences.map((owner) =>
       uids.has(owner.uid) ? owner : { ...owner, apiVersion: 'rehearsal.troupe.dev/v1' },
     );
-    // Kubernetes always enforces quotas and limits.
-    if (!copy.isTroupe && object.kind === 'Namespace' && metadata.name === ENFORCED.namespace)
-      metadata.annotations = { ...metadata.annotations, [ENFORCED.annotation]: 'true' };
     return { ...version, key: keyOfObject(object), bytes: encodeCanonical({ ...object, metadata }) };
   };
   const pages = new Map(lists.map(([type, objects]) => [type, objects.map(encode)]));

@@ -11,7 +11,6 @@ const QUESTION: AccessQuestion = {
   subresource: undefined,
   namespace: undefined,
   name: undefined,
-  isQuestion: true,
 };
 const saying = (reason: string) => ({ authorize: () => ({ allowed: true, reason }) });
 

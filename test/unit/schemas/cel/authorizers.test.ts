@@ -56,7 +56,6 @@ test('an authorization check includes every attribute that the expression set', 
       name: 'web',
       fieldSelector: 'a=b',
       labelSelector: 'c',
-      isQuestion: true,
     },
   ]);
   t.like(asked("authorizer.requestResource.check('approve').allowed()").questions[0], {
