@@ -16,7 +16,6 @@ import {
   normalize,
   type RoutedState,
   type Routes,
-  SUMMARIES,
 } from './pod-routes.js';
 import { isSummary } from '../../schemas/messages/pod-summary.js';
 

@@ -90,8 +90,8 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   { by: 'a FlowSchema says whether its level exists', change: /^FlowSchema \S+ status\.conditions$/ },
   { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures(\.\d)?$/ },
   {
-    by: 'what access rules would refuse is told before they act',
-    change: /^ConfigMap kube-system\/troupe-access-report(-\S+)? created$/,
+    by: 'a cluster that enforced no access rules gets proposed bindings, and the annotation for a rollback',
+    change: /^(Secret kube-system\/troupe-proposed-bindings created|Namespace kube-system metadata\.annotations)$/,
   },
   { by: 'view, edit and admin may read pods/placement', change: /^ClusterRole system:aggregate-to-view rules\.12$/ },
   { by: 'a node reports its new version', change: /^Node \S+ status\.nodeInfo\.kubeletVersion$/ },

@@ -47,7 +47,7 @@ check(
       cluster: 'test',
     };
     const before = await withOldCluster(data, async ({ store, info }) => {
-      t.like(info, { node: undefined, isEncrypted: false, isOpen: true });
+      t.like(info, { node: undefined, isEncrypted: false, isOpen: false });
       await fillRedis(redis, store, (_, { bytes }) => bytes);
       return contentsOf(store);
     });

@@ -1,5 +1,4 @@
 /** An in-memory API that enforces admission, for tests with webhooks. */
-import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
 import { ApiStage } from './api-stage.js';
 import type { WebhookServer } from '../servers/webhook-server.js';
 
@@ -11,9 +10,6 @@ export class WebhookStage {
 
   static async start(...asked: Parameters<typeof ApiStage.start>): Promise<WebhookStage> {
     const api = await ApiStage.start(...asked);
-    const headers = { 'content-type': 'application/merge-patch+json' };
-    const annotations = { [ENFORCED.annotation]: 'true' };
-    await api.ok('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, { metadata: { annotations } }, headers);
     await api.ok('POST', '/api/v1/namespaces/default/serviceaccounts', {
       apiVersion: 'v1',
       kind: 'ServiceAccount',

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
 import { deadlineFor, until } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { removeTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
@@ -83,7 +82,7 @@ metadata: { name: guard.static.k8s.io }
 spec: { policyName: guard.static.k8s.io, validationActions: [Deny] }
 `;
 
-test("a policy from a file protects the API's webhooks even without enforcement, and the API cannot take its name", async (t) => {
+test("a policy from a file protects the API's webhooks, and the API cannot take its name", async (t) => {
   t.timeout(deadlineFor(120_000));
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-admission-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
@@ -99,9 +98,6 @@ test("a policy from a file protects the API's webhooks even without enforcement,
   const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
   const create = (name: string) => api('POST', webhooks, JSON.stringify({ metadata: { name } }));
   t.is((await create('own')).status, 201);
-  const unenforced = JSON.stringify({ metadata: { annotations: { [ENFORCED.annotation]: null } } });
-  const merge = { type: 'application/merge-patch+json' };
-  t.is((await api('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, unenforced, merge)).status, 200);
   t.regex((await api('DELETE', `${webhooks}/own`)).body.message, /guard.static.k8s.io.*ask the platform team/);
   t.regex((await create('own.static.k8s.io')).body.message, /reserved for static manifest-based configurations/);
 });

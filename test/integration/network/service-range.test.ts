@@ -1,5 +1,5 @@
 /** The Service CIDR when the default one cannot be used, on a real Docker Engine and a real kernel. */
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { until } from '../../harness/deadlines.js';
@@ -63,17 +63,20 @@ onIsolatedMachine(
 );
 
 onIsolatedMachine(
-  'an older cluster lists its node ports, and does not route a Service CIDR that overlaps a host network',
+  'a cluster without a network setting reports its idle policies, and does not route a Service CIDR that overlaps a host network',
   async (t, machine) => {
     const older = await machine.start({ runtime: 'simulated' });
     await older.kubectl.apply(aService({ type: 'NodePort', ports: [{ port: 80, nodePort: 30_080 }] }));
+    const metadata = { name: 'closed' };
+    await older.kubectl.apply({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata, spec: {} });
     await older.stop();
     const data = older.dataDirectory;
     rmSync(path.join(data, 'network.json'));
     await addNetwork(machine);
-    const undecided = await machine.start({ data });
-    t.regex(undecided.output, /^--network on would open these ports on this machine: default\/web \(30080\/TCP\)\.$/m);
-    await undecided.stop();
+    const upgraded = await machine.start({ data });
+    t.like(JSON.parse(readFileSync(path.join(data, 'network.json'), 'utf8')), { network: 'off' });
+    t.regex(await upgraded.kubectl.ok('get --raw /troupe/v1/problems'), /NetworkPolicyNotEnforced.*--network on/);
+    await upgraded.stop();
     const switchedOn = await machine.start({ data, flags: ['--network', 'on'] });
     t.regex(
       switchedOn.output,

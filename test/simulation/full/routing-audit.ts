@@ -5,7 +5,6 @@ import { isSummary } from '../../../schemas/messages/pod-summary.js';
 import { namespaceRoute, type Routes, SUMMARIES } from '../../../runtime/views/pod-routes.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import type { Pod } from '../../../schemas/meta/object.js';
-import { release } from '../../../schemas/release.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { FullUser } from './full-user.js';
 import type { FullWorld } from './full-world.js';
@@ -43,28 +42,6 @@ export function checkRoutedCaches(cluster: FullWorld): void {
 
 const outdated = (host: string, cache: ResourceCache, key: string) =>
   ['a routed cache has every change on its routes', `${host} at ${cache.revision}: ${key}`] as const;
-
-/** Raises the storage format while there are no faults. No controller may run in its old and its new shard at once. */
-export async function finishUpgrade(cluster: FullWorld): Promise<void> {
-  if (cluster.server.layout!.format === release.format) return;
-  cluster.server.layout!.format = release.format;
-  const instances = () =>
-    [...cluster.hosts.values()].flatMap(({ running }) =>
-      running!.controllers.types.flatMap((type) =>
-        running!.placement.isByNamespace(type)
-          ? []
-          : [...new Set(running!.controllers.stats(type).map(({ name }) => name))],
-      ),
-    );
-  const before = instances().sort();
-  for (const untilMs = cluster.world.elapsedMs + 3 * RESHARD_MS; cluster.world.elapsedMs < untilMs;) {
-    await cluster.sleep(20);
-    const twice = instances().find((name, i, all) => all.indexOf(name) !== i);
-    if (twice) cluster.world.broken('a controller runs in one shard', twice);
-  }
-  const missing = before.filter((name) => !instances().includes(name));
-  if (missing.length > 0) cluster.world.broken('every controller runs after an upgrade', missing.join(', '));
-}
 
 /** Valid only while there are no faults. */
 export function checkPlacement(cluster: FullWorld): void {

@@ -110,16 +110,4 @@ export const routingMutations: readonly Mutation[] = [
     find: 'controllerShards > 1 && layout.isByNamespace(type)',
     replace: 'false',
   },
-  {
-    name: 'a controller starts in its own shard while another host runs it in a shared one',
-    module: 'runtime/shards/shard-count-changes.js',
-    find: '!hasSplitShards',
-    replace: 'false',
-  },
-  {
-    name: 'a shared shard keeps the controllers that have got their own',
-    module: 'runtime/shards/placement.js',
-    find: "? 'split'",
-    replace: '? String(count)',
-  },
 ];

@@ -11,8 +11,7 @@ import { FullUser } from './full-user.js';
 import { FullWorld } from './full-world.js';
 import { rivalControllers } from './rival-controllers.js';
 import { byNameFlag, CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
-import { release, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
-import { checkPlacement, finishUpgrade, reshardControllers, widenRoutes } from './routing-audit.js';
+import { checkPlacement, reshardControllers, widenRoutes } from './routing-audit.js';
 
 export interface FullSimulationReport {
   readonly seed: number;
@@ -76,9 +75,6 @@ class FullLifeRun {
     this.#chance = world.random('full story');
     const sizes = { hosts: this.#chance.between(2, 3), gateways: 1, machines: this.#chance.between(3, 4) };
     const cluster = (this.#cluster = new FullWorld(world, sizes));
-    // Some clusters finish an upgrade during the faults, and some after them.
-    cluster.server.layout!.format =
-      [SCALE_OUT_FORMAT - 1, SCALE_OUT_FORMAT, SCALE_OUT_FORMAT][world.seed % 6] ?? release.format;
     this.#accidents = new Accidents(cluster);
     const nodes = () => [...cluster.machines.keys()];
     this.#users = Array.from(
@@ -113,7 +109,6 @@ class FullLifeRun {
     await this.#users[0]!.createDeployment('api', 4);
     await this.#storm();
     await this.#calm();
-    await finishUpgrade(cluster);
     checkPlacement(cluster);
     await reshardControllers(cluster, this.#chance);
     await rivalControllers(cluster, this.#users[0]!, this.#chance);
@@ -143,12 +138,11 @@ class FullLifeRun {
     await Promise.all(users);
   }
 
-  /** Changes the format and shard counts during the first scene. */
+  /** Changes shard counts during the first scene. */
   async #changeLayout(): Promise<void> {
     const { server, faults } = this.#cluster;
     const chance = this.world.random('layout');
     await this.#cluster.sleep(chance.next() * 5_000);
-    if (this.world.seed % 6 !== 2) server.layout!.format = release.format;
     for (const name of [CONTROLLERS, 'pods']) {
       await this.#cluster.sleep(chance.next() * 3_000);
       const count = chance.pick([2, 4, 8]);
@@ -156,8 +150,6 @@ class FullLifeRun {
       server.layout!.counts.set(name, count);
     }
     await this.#cluster.sleep(chance.next() * 3_000);
-    // The store loses the end of an upgrade.
-    if (this.world.seed % 6 === 1) server.layout!.format = SCALE_OUT_FORMAT;
     if (chance.chance(0.3)) server.layout!.counts.set(byNameFlag('pods'), 1);
   }
 

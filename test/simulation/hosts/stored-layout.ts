@@ -1,15 +1,13 @@
-/** The storage format and shard counts of a simulated cluster, which each process polls over its own connection. */
+/** The shard counts of a simulated cluster, which each process polls over its own connection. */
 import { ShardLayout } from '../../../runtime/shards/shard-layout.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
-import { release } from '../../../schemas/release.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 
 export class StoredLayout {
-  format = release.format;
   readonly counts = new Map<string, number>();
 
   get current(): ShardLayout {
-    return new ShardLayout(this);
+    return new ShardLayout(this.counts);
   }
 
   slotsOf(type: string): number {
@@ -18,11 +16,11 @@ export class StoredLayout {
 
   followedBy(life: SimProcess, store: SnapshotStore): ShardLayout {
     const read = async () => {
-      const stored = { format: this.format, counts: new Map(this.counts) };
+      const stored = new Map(this.counts);
       await store.getRecord('shard-counts'); // Gives the read the delays and failures of the store.
       return stored;
     };
-    const layout = new ShardLayout(this, read);
+    const layout = new ShardLayout(this.counts, read);
     layout.follow(life.clock);
     return layout;
   }

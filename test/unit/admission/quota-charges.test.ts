@@ -2,7 +2,6 @@ import test from 'ava';
 import { QuotaController } from '../../../actors/controllers/quota/quota-controller.js';
 import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
-import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
 import { fc } from '../../harness/fast-check.js';
 import { settle } from '../../harness/stage/manual-clock.js';
 import { startStage } from '../../harness/stage/stage.js';
@@ -92,9 +91,6 @@ async function aQuotaStage() {
     for (let i = 0; i < 30; i++) await settle();
   }
 
-  const annotations = { [ENFORCED.annotation]: 'true' };
-  const patch = { metadata: { annotations } };
-  await client.patch('namespaces', ENFORCED.namespace, { patchType: 'merge', patch, target: '' });
   const hard = Object.fromEntries(Object.entries(HARD).map(([name, most]) => [name, String(most)]));
   const metadata = { name: 'q', namespace: 'default' };
   await client.create('resourcequotas', { apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard } });

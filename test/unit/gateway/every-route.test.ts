@@ -9,13 +9,10 @@ import { authenticated } from '../../../gateway/access/user.js';
 import type { ApiRequest, RequestHandler } from '../../../gateway/api-request.js';
 import { NodeServer } from '../../../gateway/nodes/node-server.js';
 import { errorResponse } from '../../../gateway/respond.js';
-import { DenialReport } from '../../../runtime/writes/denial-report.js';
-import { SwitchableAuthorizer } from '../../../gateway/access/switchable-authorizer.js';
 import { LiveViews } from '../../../runtime/views/live-views.js';
 import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import { ApiStage } from '../../harness/stage/api-stage.js';
-import { enforce } from '../../harness/stage/enforced.js';
 import {
   everyRoute,
   METHODS,
@@ -28,15 +25,11 @@ const jane = authenticated({ name: 'jane', groups: [] });
 
 async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   const roles = new RbacAuthorizer();
-  const authorizer = new SwitchableAuthorizer(roles);
-  const api = await ApiStage.start(t, { authorizer });
-  const { container, controlPlane, clock } = api.stage;
+  const api = await ApiStage.start(t, { authorizer: roles });
+  const { container, controlPlane } = api.stage;
   const founding = { caCertificatePem: '', apiHost: 'localhost', apiPort: 6443, serviceAddress: '10.96.0.1' };
   await controlPlane.ensure([...bootstrapObjects(founding), ...defaultRoles()]);
-  await enforce(api, true);
-  const views = container.resolve(LiveViews);
-  await roles.follow(views);
-  await authorizer.follow(views, new DenialReport(clock, async () => {}));
+  await roles.follow(container.resolve(LiveViews));
   return api;
 }
 
@@ -63,7 +56,7 @@ test('anonymous clients and users without roles get only what the default roles 
   t.deepEqual(await findWrongResponses(routes, undefined, asking(api.core.server, undefined)), []);
 });
 
-test('anonymous load balancer probes succeed only while RBAC is not enforced', async (t) => {
+test('anonymous clients cannot probe with HEAD, or read single checks', async (t) => {
   const api = await startClosed(t);
   const ask = asking(api.core.server, undefined);
   const tried = ['HEAD /readyz', 'GET /livez/ping', 'POST /readyz', 'GET /metrics'].map((title) => title.split(' '));
@@ -72,8 +65,6 @@ test('anonymous load balancer probes succeed only while RBAC is not enforced', a
       tried.map(async ([method, path]) => (await ask({ method: method!, path: path!, isFor: 'anybody' })).status),
     );
   t.deepEqual(await statuses(), [403, 403, 401, 401]);
-  await enforce(api, false);
-  t.deepEqual(await statuses(), [200, 200, 401, 401]);
 });
 
 test('the route check detects a route that is served without authorization', async (t) => {

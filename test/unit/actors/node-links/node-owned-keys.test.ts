@@ -4,7 +4,6 @@ import { authenticated } from '../../../../gateway/access/user.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import { UpLink } from '../../../../node-agent/node/up-link.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import { ENGINE_CLIENT_ANNOTATION, FLAG_LABELS_ANNOTATION } from '../../../../schemas/kinds/core/node-labels.js';
 import { NODE_OWNED_ANNOTATIONS, NODE_OWNED_LABELS } from '../../../../schemas/kinds/core/node-owned-keys.js';
 import { STANDS_IN_FOR } from '../../../../schemas/kinds/storage/directory-volumes.js';
@@ -12,7 +11,6 @@ import { DUPLICATE_MACHINE } from '../../../../schemas/messages/node-identity.js
 import type { Node } from '../../../../schemas/meta/object.js';
 import { findMetadataKeys, type Place, productFiles } from '../../../harness/metadata-keys.js';
 import { gatewayOptions } from '../../../harness/stage/on-stage.js';
-import { namespaces } from '../../../harness/stage/stage.js';
 import { type LinkStage, startLinkStage } from './link-stage.js';
 
 type Entries = Record<string, string | null>;
@@ -62,10 +60,6 @@ class Worker {
   static async start(isMultiProcess = true): Promise<Worker> {
     const stage = await startLinkStage({ nodes: ['worker'], machineSites: isMultiProcess ? { other: 'shop' } : {} });
     await stage.fleet.stop();
-    await stage.controlPlane.ensure(namespaces(ENFORCED.namespace));
-    const patch = { metadata: { annotations: { [ENFORCED.annotation]: 'true' } } };
-    const client = stage.controlPlane.clientFor('test');
-    await client.patch('namespaces', ENFORCED.namespace, { patchType: 'merge', patch, target: '' });
     return new Worker(stage);
   }
 

@@ -1,7 +1,6 @@
 import test from 'ava';
 import { Admission } from '../../../../runtime/writes/admission.js';
 import { limitRanger } from '../../../../admission/plugins/limit-ranger.js';
-import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
 import { ApiStage } from '../../../harness/stage/api-stage.js';
 import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
@@ -21,15 +20,8 @@ const aPod = (name: string, resources: object = {}) => ({
 });
 const merge = { 'content-type': 'application/merge-patch+json' };
 
-async function enforcing(t: Parameters<typeof ApiStage.start>[0], ...controllers: string[]): Promise<ApiStage> {
-  const api = await ApiStage.start(t, { controllers });
-  const annotations = { [ENFORCED.annotation]: 'true' };
-  await api.ok('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, { metadata: { annotations } }, merge);
-  return api;
-}
-
 test('the current LimitRange of a namespace applies to pod creates and resizes', async (t) => {
-  const api = await enforcing(t, 'service-account-controller');
+  const api = await ApiStage.start(t, { controllers: ['service-account-controller'] });
   const pods = `${CORE}/pods`;
   const create = async (name: string, resources?: object) => api.request('POST', pods, aPod(name, resources));
   await api.until(async () => (await create('early')).status === 201);
@@ -51,7 +43,7 @@ test('the current LimitRange of a namespace applies to pod creates and resizes',
 });
 
 test('PersistentVolumeClaims are checked against a LimitRange on create and on update', async (t) => {
-  const api = await enforcing(t);
+  const api = await ApiStage.start(t);
   const claims = `${CORE}/persistentvolumeclaims`;
   const claim = (name: string, storage: string) => ({
     apiVersion: 'v1',

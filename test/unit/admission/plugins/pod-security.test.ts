@@ -1,6 +1,7 @@
 import test from 'ava';
-import type { ApiStage } from '../../../harness/stage/api-stage.js';
-import { enforce, startEnforcing } from '../../../harness/stage/enforced.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+import { ObjectAsks } from '../../../../runtime/writes/object-asks.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const merge = { 'content-type': 'application/merge-patch+json' };
 const strategic = { 'content-type': 'application/strategic-merge-patch+json' };
@@ -19,7 +20,7 @@ const DETAILS =
   'privileged (container "c" must not set securityContext.privileged=true), allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false)';
 
 async function start(t: { teardown(end: () => void): void }) {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const namespace = async (name: string, more: Record<string, string>) => {
     const answer = await api.request('POST', '/api/v1/namespaces', { metadata: { name, ...labels(more) } });
     await api.request('POST', `/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: 'default' } });
@@ -84,10 +85,14 @@ test('invalid pod-security labels are rejected unless already present, and then 
     'Namespace "odd" is invalid: metadata.labels[pod-security.kubernetes.io/enforce]: Invalid value: "strict": must be one of privileged, baseline, restricted';
   const refused = await namespace('odd', { enforce: 'strict' });
   t.deepEqual([refused.status, refused.body.message], [422, wrong]);
-  await enforce(api, false);
-  t.is((await namespace('odd', { enforce: 'strict' })).status, 201);
-  t.is((await pod('odd', 'early', {})).status, 201);
-  await enforce(api, true);
+  // As if it was stored without this plugin.
+  const asks = new ObjectAsks(
+    { ...api.stage.controlPlane, random: new SystemRandom(), mayRetransmit: false },
+    'system',
+  );
+  const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'odd', ...labels({ enforce: 'strict' }) } };
+  await asks.write('namespaces', 'odd', 'create', { object }, {});
+  await api.ok('POST', '/api/v1/namespaces/odd/serviceaccounts', { metadata: { name: 'default' } });
   t.is((await label('odd', { other: 'x' })).status, 200);
   t.is((await label('odd', { warn: 'strict' })).status, 422);
   t.regex((await pod('odd', 'a', {})).body.message, /violates PodSecurity "restricted:latest"/);

@@ -1,6 +1,5 @@
 import test from 'ava';
 import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
-import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import { quota as limits } from '../../../../schemas/limits.js';
 import { ApiStage } from '../../../harness/stage/api-stage.js';
 
@@ -20,7 +19,7 @@ const aPod = (name: string, resources: object = {}, spec: object = {}) => ({
   spec: { automountServiceAccountToken: false, containers: [{ name: 'c', image: 'app:1', resources }], ...spec },
 });
 
-/** A cluster with admission enforcement enabled, whose quotas have their initial usage. */
+/** A cluster whose quotas have their initial usage. */
 class Quotas {
   constructor(readonly api: ApiStage) {}
 
@@ -31,8 +30,6 @@ class Quotas {
   ): Promise<Quotas> {
     const controllers = ['resourcequota-controller', 'service-account-controller'];
     const api = await ApiStage.start(t, { controllers, plugins });
-    const annotations = { [ENFORCED.annotation]: 'true' };
-    await api.ok('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, { metadata: { annotations } }, merge);
     await api.until(async () => (await api.request('GET', `${CORE}/serviceaccounts/default`)).status === 200);
     const all = new Quotas(api);
     for (const quota of quotas) await all.add(quota);

@@ -1,7 +1,6 @@
 /** Tests the `authorizer` variable of policies and match conditions, which is backed by the request authorizer. */
 import test, { type ExecutionContext } from 'ava';
 import { AllowAuthenticated, type Authorizer } from '../../../../gateway/access/authorizer.js';
-import { enforce } from '../../../harness/stage/enforced.js';
 import { ApiStage } from '../../../harness/stage/api-stage.js';
 import { aMap, bindPolicy, MAPS } from './bound-policy.js';
 
@@ -20,7 +19,6 @@ async function start(t: ExecutionContext, isAsync: boolean) {
     rulesFor: (user) => others.rulesFor(user),
   };
   const api = await ApiStage.start(t, { authorizer });
-  await enforce(api, true);
   const as = async (user: string, name: string, data: object = {}) => {
     const answer = await api.request('POST', MAPS, aMap(name, data), { 'impersonate-user': user });
     return answer.status < 300

@@ -1,6 +1,5 @@
 import test from 'ava';
-import type { ApiStage } from '../../../harness/stage/api-stage.js';
-import { startEnforcing } from '../../../harness/stage/enforced.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 import { aMap, aRule, bindPolicy, MAPS, type Rules } from './bound-policy.js';
 
 const apply = (expression: string) => ({ patchType: 'ApplyConfiguration', applyConfiguration: { expression } });
@@ -36,7 +35,7 @@ const aDeployment = {
 };
 
 test('an ApplyConfiguration is merged into the object, and no manager owns the added fields', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const mutation = apply(`Object{
     metadata: Object.metadata{ annotations: {"seen": object.metadata.name} },
     spec: Object.spec{ replicas: 3, template: Object.spec.template{ spec: Object.spec.template.spec{
@@ -61,7 +60,7 @@ test('an ApplyConfiguration is merged into the object, and no manager owns the a
 });
 
 test('a JSON patch applies only if its test passes, and each mutation sees the previous result', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   await bind(api, [
     patch(
       `[JSONPatch{op: "test", path: "/data/size", value: "1"}, JSONPatch{op: "replace", path: "/data/size", value: "2"}]`,
@@ -78,7 +77,7 @@ test('a JSON patch applies only if its test passes, and each mutation sees the p
 });
 
 test('an update is mutated too, and a no-op update keeps the resourceVersion', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   await api.ok('POST', MAPS, aMap('a', { size: '1' }));
   await bind(api, [apply('Object{data: Object.data{checked: "yes"}}')]);
   const merge = { 'content-type': 'application/merge-patch+json' };
@@ -89,7 +88,7 @@ test('an update is mutated too, and a no-op update keeps the resourceVersion', a
 });
 
 test('a failing mutation denies the write, unless failurePolicy is Ignore', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const why = `policy 'p' with binding 'p' denied request:`;
   const cases = [
     [
@@ -116,7 +115,7 @@ test('a failing mutation denies the write, unless failurePolicy is Ignore', asyn
 });
 
 test('an ApplyConfiguration cannot mutate an atomic list', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const matchConstraints = { resourceRules: [aRule({ apiGroups: ['apps'], resources: ['deployments'] })] };
   const containers = 'containers: [Object.spec.template.spec.containers{name: "a", args: ["x"]}]';
   const expression = `Object{spec: Object.spec{template: Object.spec.template{spec: Object.spec.template.spec{${containers}}}}}`;
@@ -130,7 +129,7 @@ test('an ApplyConfiguration cannot mutate an atomic list', async (t) => {
 });
 
 test('IfNeeded policies are reinvoked after a later mutation, and a new object has no UID yet', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const count = (name: string) =>
     apply(`Object{data: Object.data{${name}: has(object.data.${name}) ? object.data.${name} + "+" : "1"}}`);
   const ifNeeded = { reinvocationPolicy: 'IfNeeded' };
@@ -144,7 +143,7 @@ test('IfNeeded policies are reinvoked after a later mutation, and a new object h
 });
 
 test('the last policy to change an object is not reinvoked', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const expression = 'Object{data: Object.data{count: has(object.data.count) ? object.data.count + "+" : "1"}}';
   await bind(api, [apply(expression)], { spec: { reinvocationPolicy: 'IfNeeded' } });
   t.deepEqual((await api.ok('POST', MAPS, aMap('a', { size: '1' }))).data, { size: '1', count: '1' });

@@ -1,6 +1,5 @@
 import test from 'ava';
-import type { ApiStage } from '../../../harness/stage/api-stage.js';
-import { startEnforcing } from '../../../harness/stage/enforced.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 import { aMap, aRule, bindPolicy, bindingsOf, MAPS, pathOf, type Rules } from './bound-policy.js';
 
 const KIND = 'ValidatingAdmissionPolicy';
@@ -16,7 +15,7 @@ async function tried(api: ApiStage, object: { metadata: object }, method = 'POST
 }
 
 test('a write that violates a bound policy is denied with the failed expression', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   await api.ok('POST', MAPS, aMap('before'));
   await bind(api, { spec: { validations: [{ expression: "has(object.data) && object.data.tier == 'gold'" }] } });
   const refused = await api.request('POST', MAPS, aMap('a', { tier: 'tin' }));
@@ -31,7 +30,7 @@ test('a write that violates a bound policy is denied with the failed expression'
 });
 
 test('a violation reports its reason and message, or the result of its messageExpression', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const variables = [
     { name: 'size', expression: 'object.data.size' },
     { name: 'isBig', expression: 'int(variables.size) > 9' },
@@ -59,7 +58,7 @@ test('a violation reports its reason and message, or the result of its messageEx
 });
 
 test('an evaluation error denies the write, unless failurePolicy is Ignore', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const validations = [{ expression: 'object.data.missing == 1' }];
   await bind(api, { name: 'lax', spec: { validations, failurePolicy: 'Ignore' } });
   t.is(await tried(api, aMap('a')), 201);
@@ -72,7 +71,7 @@ test('an evaluation error denies the write, unless failurePolicy is Ignore', asy
 });
 
 test('an expensive policy yields to the event loop and stops at its cost budget', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const list = 'object.data.list.split(",")';
   const expression = `${list}.all(a, ${list}.all(b, a + b != "!"))`;
   await bind(api, { name: 'slow', spec: { validations: Array.from({ length: 30 }, () => ({ expression })) } });
@@ -88,7 +87,7 @@ test('an expensive policy yields to the event loop and stops at its cost budget'
 });
 
 test('a policy applies only to writes that match its rules, selectors, conditions and binding', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const matchConstraints = {
     resourceRules: [aRule()],
     excludeResourceRules: [aRule({ resourceNames: ['free'] })],
@@ -109,7 +108,7 @@ test('a policy applies only to writes that match its rules, selectors, condition
 });
 
 test('a policy is evaluated once for each parameter object', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const spec = {
     paramKind: { apiVersion: 'v1', kind: 'Secret' },
     validations: [
@@ -133,7 +132,7 @@ test('a policy is evaluated once for each parameter object', async (t) => {
 });
 
 test('a Warn binding admits the write and returns a warning', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   await bind(api, {
     spec: { validations: [{ expression: 'false', message: 'no' }] },
     binding: { validationActions: ['Warn'] },
@@ -144,7 +143,7 @@ test('a Warn binding admits the write and returns a warning', async (t) => {
 });
 
 test('a policy with rules for another API version sees the object converted to that version', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const rule = aRule({ apiGroups: ['autoscaling'], resources: ['horizontalpodautoscalers'] });
   const validations = [
     { expression: 'object.spec.targetCPUUtilizationPercentage != 50 && request.requestKind.version == "v2"' },
@@ -166,7 +165,7 @@ test('a policy with rules for another API version sees the object converted to t
 });
 
 test('a policy that denies everything can still be deleted, and does not apply to reviews', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const everything = aRule({ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources: ['*/*'] });
   await bind(api, {
     spec: { matchConstraints: { resourceRules: [everything] }, validations: [{ expression: 'false' }] },
@@ -179,7 +178,7 @@ test('a policy that denies everything can still be deleted, and does not apply t
 });
 
 test('a policy can read managedFields', async (t) => {
-  const api = await startEnforcing(t);
+  const api = await ApiStage.start(t);
   const expression = "object.metadata.managedFields.all(entry, entry.manager != 'kubectl-edit')";
   await bind(api, { spec: { validations: [{ expression, message: 'not by hand' }] } });
   t.is(await tried(api, aMap('a', { tier: 'tin' }), 'POST', `${MAPS}?fieldManager=helm`), 201);

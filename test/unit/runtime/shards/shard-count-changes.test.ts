@@ -16,7 +16,7 @@ function createHost(count: number) {
   const clock = new ManualClock();
   const store = new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' });
   const counts = new Map([[TYPE, count]]);
-  const placement = new Placement(new Map(), new ShardLayout({ format: 4, counts }));
+  const placement = new Placement(new Map(), new ShardLayout(counts));
   const dependencies = { store, clock, placement, shards: new OwnedShards(store, 'a') };
   const changes = new ShardCountChanges({ ...dependencies, membership: {} as HostMembership }, () => {});
   const mayServe = async (slot: number) => changes.confirm(TYPE, await store.claim(TYPE, [slot], 'a'));

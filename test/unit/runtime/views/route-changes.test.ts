@@ -16,9 +16,8 @@ async function startHost(limits = {}) {
   const { store, bus, clock } = stage;
   const writer = await stage.writer();
   for (const name of ['old/a', 'new/a', 'new/b', 'other/a']) await writer.put(name);
-  const layout = { placesNamespaces: true, onChange: () => {} } as never;
   const feed = () => feeds.routedFeed(TYPE);
-  const routed = new RoutedType({ bus, clock, layout, host: 'a', type: TYPE, announce: () => {}, feed });
+  const routed = new RoutedType({ bus, clock, host: 'a', type: TYPE, announce: () => {}, feed });
   const ports = { store, bus, clock, random: new SeededRandom(1), turn: new SystemTurn(), logger: silentLogger };
   const feeds: ChangeFeeds = ChangeFeeds.withRoutes(ports, new Map([[TYPE, routed]]));
   const caches = new TypeCaches(kindByType, store, clock, { soleWriter: false, feeds });

@@ -13,7 +13,6 @@ function startRoutedPods(feed: Partial<RoutedFeed>) {
   const pods = new RoutedType({
     bus: new MemoryBus(),
     clock,
-    layout: { isScaledOut: true, onChange: () => {} } as any,
     host: 'host-1',
     type: 'pods',
     announce: (routes) => announced.push(routes),
@@ -60,11 +59,9 @@ test('a host loads only the routes that it lacks, and again after a failure', as
 
 test('a host ignores the summary of a pod that it needs whole, from a sender with its earlier routes', (t) => {
   const bus = new MemoryBus();
-  const layout = { placesNamespaces: true, onChange: () => {} } as any;
   const pods = new RoutedType({
     bus,
     clock: new ManualClock(),
-    layout,
     host: 'host-1',
     type: 'pods',
     announce: () => {},
@@ -85,7 +82,6 @@ test('the only host loads all routes at once, and narrows them when it has a pee
   const routed = new RoutedType({
     bus: { subscribe: () => ({ unsubscribe: () => {} }) },
     clock,
-    layout: { onChange: () => {}, isScaledOut: true } as never,
     host: 'a',
     type: 'pods',
     announce: () => {},

@@ -15,10 +15,11 @@ test("a quota's charges have a key that tools ignore, and survive a replacement 
   t.true(chargesOf(next).has('a'));
 });
 
-test('a process of an earlier version finds all charges under the key that it knows', (t) => {
-  const mixed = applyAccounting(charged, charging('b'), 2);
-  t.deepEqual(Object.keys(JSON.parse(mixed.metadata.annotations!['quota.troupe.dev/charges']!)), ['a', 'b']);
-  t.deepEqual([...chargesOf(applyAccounting(mixed, { readsStateKey: true }, 3)).keys()], ['a', 'b']);
+test('charges that are stored under their former key move with the next charge', (t) => {
+  const annotations = { 'quota.troupe.dev/charges': charged.metadata.annotations!['troupe.kubernetes.io/charges']! };
+  const next = applyAccounting({ ...charged, metadata: { ...charged.metadata, annotations } }, charging('b'), 2);
+  t.deepEqual(Object.keys(next.metadata.annotations!), ['troupe.kubernetes.io/charges']);
+  t.deepEqual([...chargesOf(next).keys()], ['a', 'b']);
 });
 
 test("`kubectl rollout undo` does not copy a ReplicaSet's state to the Deployment", (t) => {

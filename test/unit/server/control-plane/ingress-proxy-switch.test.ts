@@ -1,36 +1,30 @@
 import test from 'ava';
-import {
-  isIngressProxyOff,
-  persistIngressProxySwitch,
-  warnAboutUnservedIngresses,
-} from '../../../../server/control-plane/ingress-proxy-switch.js';
+import { storeSteps } from '../../../../migrations/steps/all-steps.js';
+import { runSteps } from '../../../../migrations/steps/run-steps.js';
+import { isIngressProxyOff, persistIngressProxySwitch } from '../../../../server/control-plane/ingress-proxy-switch.js';
 
-function startOf(founded: boolean) {
-  const records = new Map<string, Uint8Array>(founded ? [['certificates/ca', Buffer.from('{}')]] : []);
-  const said: string[] = [];
+/** Returns a function that starts the cluster, and resolves with whether its ingress proxy is on. */
+function aCluster(exists: boolean) {
+  const records = new Map<string, Uint8Array>(exists ? [['certificates/ca', Buffer.from('{}')]] : []);
   const store = {
     getRecord: async (name: string) => records.get(name),
     putRecord: async (name: string, bytes: Uint8Array) => void records.set(name, bytes),
+    putRecordIfAbsent: async (name: string, bytes: Uint8Array) => records.getOrInsert(name, bytes),
   };
-  const tell = () => warnAboutUnservedIngresses(store, async () => ['shop/web'], { print: (text) => said.push(text) });
-  return { store, said, tell };
+  return async (edge?: 'on' | 'off') => {
+    await persistIngressProxySwitch(store, edge);
+    await runSteps(storeSteps, { store });
+    return !(await isIngressProxyOff(store));
+  };
 }
 
-test('a new cluster serves Ingresses, and an upgraded one warns about them until the proxy is enabled', async (t) => {
-  const fresh = startOf(false);
-  await persistIngressProxySwitch(fresh.store, undefined);
-  await fresh.tell();
-  t.deepEqual(fresh.said, []);
-  const old = startOf(true);
-  await persistIngressProxySwitch(old.store, undefined);
-  await old.tell();
-  t.deepEqual(old.said, [
-    'These Ingresses are not served, because an older version created this cluster: shop/web. Start with --edge on to serve them.',
-  ]);
-  await persistIngressProxySwitch(old.store, 'on');
-  await old.tell();
-  t.is(old.said.length, 1);
-  t.false(await isIngressProxyOff(old.store));
-  await persistIngressProxySwitch(old.store, 'off');
-  t.true(await isIngressProxyOff(old.store));
+test('a new cluster serves Ingresses', async (t) => {
+  t.true(await aCluster(false)());
+});
+
+test('a cluster that has recorded no setting opens no port until --edge is on, and keeps each choice', async (t) => {
+  const start = aCluster(true);
+  const starts = [await start(), await start('on'), await start(), await start('off'), await start()];
+  t.deepEqual(starts, [false, true, true, false, false]);
+  t.true(await aCluster(true)('on'));
 });

@@ -248,18 +248,6 @@ test('a node with an agent that would ignore claims is rejected', async (t) => {
   t.deepEqual(verdicts.get('a'), { reason: 'node(s) had an agent of a release without resourceclaims' });
 });
 
-test('nothing is allocated while a host would ignore the guard', async (t) => {
-  const { state, podFor } = await stateWith(local('x'));
-  const mixed = new DeviceState(
-    state.views,
-    () => undefined,
-    () => true,
-  );
-  const reason = 'cannot allocate devices until all control-plane hosts are upgraded';
-  t.deepEqual(mixed.assess(podFor(one()), [], [nodeA]), new Map([['a', { reason }]]));
-  t.is(mixed.plan(podFor(one()), [], nodeA), reason);
-});
-
 test("a node cannot hide another node's devices by publishing under the name of their pool", async (t) => {
   const pool = { name: 'a', generation: 99, resourceSliceCount: 5 };
   const { pick } = await stateWith(local('x'), aSlice('impostor', ['y'], { nodeName: 'b', pool }));

@@ -1,4 +1,4 @@
-/** An agent with the ACL that `troupe rights` generated before feeds for all nodes existed. */
+/** An agent whose NATS user may not subscribe to the feeds for all nodes. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -16,16 +16,16 @@ import { settled } from '../bus/nats-stage.js';
 const found = findServer('nats-server');
 const realTest = found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test;
 
-const rightsOf531b6ce = {
+const ownSubjectsOnly = {
   publish: { allow: ['prod.up.node_a.>'] },
   subscribe: { allow: ['prod.down.node_a.>'] },
 };
 
 realTest(
-  "an agent with the ACL of an older release receives its node's feeds, and logs one line about the denied ones",
+  "an agent that lacks a permission receives its node's feeds, and logs one line about the denied ones",
   async (t) => {
     const host = '{ user: host, password: "p" }';
-    const agent = `{ user: agent, password: "p", permissions: ${JSON.stringify(rightsOf531b6ce)} }`;
+    const agent = `{ user: agent, password: "p", permissions: ${JSON.stringify(ownSubjectsOnly)} }`;
     const server = await NatsServer.start({ config: `authorization { users: [ ${host}\n${agent} ] }` });
     const lines: string[] = [];
     const note = (_fields: object, message: string) => void lines.push(message);
@@ -68,7 +68,7 @@ realTest(
     );
     t.deepEqual(lines, [
       'NATS refused the subscription to prod.nodes.runtime-handlers: Permissions Violation for Subscription to "prod.nodes.runtime-handlers": ' +
-        "this node's NATS permissions are from an older release, so hosts send it these changes individually; run troupe permissions again",
+        "this node's NATS permissions lack the subject, so hosts send it these changes individually; run troupe permissions again",
     ]);
   },
 );
