@@ -33,7 +33,5 @@ async function commandFor(word: string, typed?: string, next?: string): Promise<
   const advice = next === undefined ? undefined : adviceForGuess(typed ?? word, next);
   if (advice) throw new Error(advice);
   if (word.startsWith('-') || names.includes(word)) return program;
-  throw new Error(
-    (await import('./commands/completion/unknown-command.js')).describeUnknownCommand(word, names.map(shownName), next),
-  );
+  throw new Error((await import('./unknown-command.js')).describeUnknownCommand(word, names.map(shownName), next));
 }

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { formatCopy } from '../../cli/commands/chaos/rehearse/copy-file.js';
+import { formatCopy } from '../../chaos/rehearse/copy-file.js';
 import { program } from '../../test/harness/cluster/run-rehearse.js';
 import { aBudget, ZONE } from '../../test/harness/fixtures/rehearsal-manifests.js';
 import { SettledCluster } from '../../test/harness/stage/settled-cluster.js';

@@ -1,5 +1,5 @@
 /** Asks the hosts of a benchmark's cluster how often they have lost their leases. */
-import { Operator } from '../../cli/commands/actors/operator.js';
+import { Operator } from '../../server/admin/operator.js';
 import type { ClusterProcesses } from '../../test/harness/cluster/cluster-processes.js';
 
 const TIMEOUT_MS = 60_000;

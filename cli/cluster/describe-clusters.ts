@@ -5,7 +5,7 @@ import { DATA_DIRECTORY, type FoundCluster } from '../../client/find-cluster.js'
 import { findDistrust } from '../../client/trusted-directory.js';
 import { runningFleets } from '../../fleet/state/running-fleets.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
-import { runningClusters } from '../../server/lifecycle/running-clusters.js';
+import { runningClusters } from '../../server/process/running-clusters.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
 import { visibleCluster } from '../../server/process/run-file.js';
 

@@ -14,7 +14,7 @@ import type { FleetRecords } from '../state/fleet-records.js';
 import { toFleetSource } from '../store/etcd-members.js';
 import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { assertOthersSuffice, type GuardOptions } from './loss-guard.js';
-import { retryRequests } from './retry-requests.js';
+import { retryRequests } from '../../client/retry-requests.js';
 
 const pollIntervalMs = 500;
 const handOverMs = 60_000;

@@ -12,7 +12,7 @@ import { withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { handOver, setLeaving, waitForReplication, waitUntilInService } from './handover.js';
 import type { GuardOptions } from './loss-guard.js';
-import { retryRequests } from './retry-requests.js';
+import { retryRequests } from '../../client/retry-requests.js';
 
 /** `troupe restart`. */
 export async function restartFleetMachine(options: GuardOptions): Promise<void> {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from './fleet-directory.js';
 import { visibleCluster } from '../../server/process/run-file.js';
-import { troupeProcesses } from '../../server/lifecycle/troupe-processes.js';
+import { troupeProcesses } from '../../server/process/troupe-processes.js';
 import { findDistrust } from '../../client/trusted-directory.js';
 
 export interface RunningFleet {

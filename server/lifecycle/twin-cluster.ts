@@ -5,7 +5,7 @@
 import { realpathSync } from 'node:fs';
 import { knownClusterId } from '../node/cluster-id.js';
 import { runsContainers } from '../flags/runtime-name.js';
-import { runningClusters } from './running-clusters.js';
+import { runningClusters } from '../process/running-clusters.js';
 
 /** Returns the data directory of another running cluster with the same ID and real containers. */
 export function findRunningOriginal(dataDirectory: string): string | undefined {

@@ -9,7 +9,7 @@ import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 import { LAST_START_FILE } from './machine-directories.js';
 
-/** Release 0.2.0 reads and writes only `cwd` and `args`. cli/commands/up/kept-settings.ts describes the other fields. */
+/** Release 0.2.0 reads and writes only `cwd` and `args`. cli/flags/up/kept-settings.ts describes the other fields. */
 export interface LastStart {
   readonly cwd: string;
   /** Includes the keys of the configuration file, and the kept flags. */

@@ -19,7 +19,7 @@ const search = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simula
 const manifest = (file: string) =>
   mutatorOf('rehearsal', `cli/commands/chaos/rehearse/apply/${file}.js`, 'unit/simulator/rehearsal-changes');
 const operator = (file: string) =>
-  mutatorOf('operator', `cli/commands/chaos/operator/${file}.js`, 'unit/cli/commands/chaos/operator/judging');
+  mutatorOf('operator', `cli/commands/chaos/operator/${file}.js`, 'unit/chaos/operator/judging');
 
 export const chaosMutations = [
   fault('it strikes another pod', 'one.uid === uid &&', 'true ||'),

@@ -2,15 +2,15 @@
 const rules: readonly (readonly [name: string, module: string, test: string, find: string, replace: string])[] = [
   [
     'a surviving volume is replaced',
-    'cli/commands/restore/plan-recovery.js',
-    'unit/cli/commands/restore/plan-recovery',
+    'features/backups/client/recovery/plan-recovery.js',
+    'unit/features/backups/client/plan-recovery',
     'state.mayHave(name, directory)',
     'false',
   ],
   [
     'a volume is restored twice',
-    'cli/commands/restore/plan-recovery.js',
-    'unit/cli/commands/restore/plan-recovery',
+    'features/backups/client/recovery/plan-recovery.js',
+    'unit/features/backups/client/plan-recovery',
     '!== lastTransferOf(volume)',
     '=== undefined',
   ],

@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import path from 'node:path';
 import { stdout } from '../../../server/process/terminal.js';
 

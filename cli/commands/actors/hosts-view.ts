@@ -3,7 +3,7 @@ import type { HostsSnapshot } from '../../../schemas/chaos/actors-api.js';
 import type { HostReport, RunningActorReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
 import { isAgentAddress } from '../../../schemas/messages/agent-actor.js';
 import { ageText } from '../../output/age-text.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 const activeShownMax = 20;
 

@@ -1,6 +1,6 @@
 /** `troupe actors`: shows the shards and actors of a cluster, as reported by each host. */
 import { actorLines } from './actor-view.js';
-import { type AdminOptions, jsonLinesOf, withAdmin } from './cluster-admin.js';
+import { type AdminOptions, jsonLinesOf, withAdmin } from '../../../server/admin/cluster-admin.js';
 import { hostLines, shardLines } from './hosts-view.js';
 
 export interface ActorsOptions extends AdminOptions {

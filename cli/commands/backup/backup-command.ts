@@ -6,7 +6,7 @@ import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withFleetFlag } from '../../flags/shared-flags.js';
 import { addClaimCommands, parseSnapshotId } from './claim-commands.js';
-import type { OwnClusterOptions } from './own-cluster.js';
+import type { OwnClusterOptions } from '../../cluster/own-cluster.js';
 import { Progress } from '../../../server/process/progress.js';
 
 const withOwnCluster = (command: Command): Command =>
@@ -108,7 +108,9 @@ function addPolicyCommands(backup: Command): void {
     .action(async (target, options) => (await import('./enable.js')).enable({ ...options, target }));
   withOwnCluster(backup.command('suspend'))
     .description('Stop all writes to the target')
-    .action(async (options) => (await import('./policy-writes.js')).suspend(options));
+    .action(async (options) =>
+      (await import('../../../features/backups/client/cluster/policy-writes.js')).suspend(options),
+    );
   withOwnCluster(backup.command('resume'))
     .description('Resume backups; a restored cluster takes over the target from its original')
     .option('--take-over', 'Take the target back from another copy of this cluster, whose backups then stop')
@@ -126,5 +128,7 @@ function addPolicyCommands(backup: Command): void {
     );
   withOwnCluster(backup.command('disable'))
     .description('Remove the schedule and its settings; deletes no backups')
-    .action(async (options) => (await import('./policy-writes.js')).disable(options));
+    .action(async (options) =>
+      (await import('../../../features/backups/client/cluster/policy-writes.js')).disable(options),
+    );
 }

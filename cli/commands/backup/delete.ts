@@ -13,16 +13,16 @@ import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { columnsOf } from '../../output/table.js';
-import { activeTransfers } from './follow-request.js';
-import { earlierSnapshotsOf } from './list-snapshots.js';
-import { type OpenTarget, openTargetWith } from './open-target.js';
+import { columnsOf } from '../../../server/process/table.js';
+import { activeTransfers } from '../../../features/backups/client/cluster/follow-request.js';
+import { earlierSnapshotsOf } from '../../../features/backups/client/target/list-snapshots.js';
+import { type OpenTarget, openTargetWith } from '../../../features/backups/client/target/open-target.js';
 import { refuseElsewhere } from '../../cluster/require-cluster.js';
-import { type OwnClusterOptions, requireOwnCluster, STORE_PLACES } from './own-cluster.js';
-import { parseClaim } from './parse-claim.js';
-import { readBackups } from './read-backups.js';
-import { readClaimSnapshots } from './target-claims.js';
-import { unlistSnapshots } from './unlist-snapshots.js';
+import { type OwnClusterOptions, requireOwnCluster, STORE_PLACES } from '../../cluster/own-cluster.js';
+import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
+import { readBackups } from '../../../features/backups/client/cluster/read-backups.js';
+import { readClaimSnapshots } from '../../../features/backups/client/target/target-claims.js';
+import { unlistSnapshots } from '../../../features/backups/client/target/unlist-snapshots.js';
 
 interface DeleteOptions extends OwnClusterOptions {
   readonly yes?: boolean;

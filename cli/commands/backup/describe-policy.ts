@@ -1,8 +1,8 @@
 /** The head of `troupe backup list`. */
 import { describeRetention } from '../../../schemas/backups/held-retention.js';
 import { followUpLine } from '../../../server/process/command-line.js';
-import { columnsOf } from '../../output/table.js';
-import type { Backups } from './read-backups.js';
+import { columnsOf } from '../../../server/process/table.js';
+import type { Backups } from '../../../features/backups/client/cluster/read-backups.js';
 
 export function describePolicy(policy: Backups['policy']): string[] {
   if (policy === undefined) return [];

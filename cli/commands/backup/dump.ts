@@ -5,10 +5,16 @@ import { findSnapshot, preferDumps, type VolumeSnapshot } from '../../../schemas
 import { parseTime } from '../../../schemas/meta/time.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
-import { backupsOfNamespace, type OpenTarget, openTarget, recordsIn, type TargetOptions } from './open-target.js';
-import { parseClaim } from './parse-claim.js';
-import { readBackups } from './read-backups.js';
-import { readClaimSnapshots } from './target-claims.js';
+import {
+  backupsOfNamespace,
+  type OpenTarget,
+  openTarget,
+  recordsIn,
+  type TargetOptions,
+} from '../../../features/backups/client/target/open-target.js';
+import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
+import { readBackups } from '../../../features/backups/client/cluster/read-backups.js';
+import { readClaimSnapshots } from '../../../features/backups/client/target/target-claims.js';
 
 export async function dump(key: string, options: TargetOptions): Promise<void> {
   const claim = parseClaim(key);

@@ -31,25 +31,30 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { isWithin, nearestReal } from '../../../server/process/machine-directories.js';
 import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { enterTarget, prepareDeparture } from './change-target.js';
-import { openClusterRepository } from './cluster-snapshot.js';
+import { enterTarget, prepareDeparture } from '../../../features/backups/client/target/change-target.js';
+import { openClusterRepository } from '../../../features/backups/client/target/cluster-snapshot.js';
 import {
   assertSavesCluster,
   listAll,
   type OwnClusterOptions,
   ownClusterFlags,
   requireOwnCluster,
-} from './own-cluster.js';
+} from '../../cluster/own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
-import { acceptPlan, planCredentials, planRetention, planTarget } from './policy-plan.js';
-import { patchPolicy, patchStatus, writeSecret } from './policy-writes.js';
+import {
+  acceptPlan,
+  planCredentials,
+  planRetention,
+  planTarget,
+} from '../../../features/backups/client/cluster/policy-plan.js';
+import { patchPolicy, patchStatus, writeSecret } from '../../../features/backups/client/cluster/policy-writes.js';
 import {
   applyTargetFlags,
   type RecoveryFile,
   readRecoveryFile,
   type TargetFlags,
   writeRecoveryFile,
-} from './recovery-file.js';
+} from '../../../features/backups/client/target/recovery-file.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 interface EnableOptions extends OwnClusterOptions, TargetFlags, PolicyFlags {

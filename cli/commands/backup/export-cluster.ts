@@ -10,8 +10,8 @@ import { createPrivateDirectory } from '../../../fleet/backup/private-directory.
 import { ensureDirectory } from '../../../runtime/process/make-directory.js';
 import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { exportNamespaces } from './export-namespaces.js';
-import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
+import { exportNamespaces } from '../../../features/backups/client/cluster/export-namespaces.js';
+import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
 import { copyCluster } from './save-file.js';
 
 /** Prints the directory, and removes it when the input closes. */

@@ -1,10 +1,10 @@
 /** `troupe backup list`. */
 import { withClient } from '../addon/addon-client.js';
 import { listClaims } from './list.js';
-import { type ListOptions, listSnapshots } from './list-snapshots.js';
+import { type ListOptions, listSnapshots } from '../../../features/backups/client/target/list-snapshots.js';
 import { listTarget } from './list-target.js';
-import type { TargetOptions } from './open-target.js';
-import { parseClaim } from './parse-claim.js';
+import type { TargetOptions } from '../../../features/backups/client/target/open-target.js';
+import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
 
 type Options = ListOptions & TargetOptions & { readonly all?: boolean };
 

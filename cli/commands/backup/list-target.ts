@@ -4,11 +4,15 @@ import { shortId } from '../../../schemas/backups/snapshot-order.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { commandText } from '../../../server/process/command-line.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { columnsOf } from '../../output/table.js';
-import type { ListOptions } from './list-snapshots.js';
-import { openTarget, type TargetOptions } from './open-target.js';
-import { parseClaim } from './parse-claim.js';
-import { readTargetContents, type SnapshotState, type TargetContents } from './target-contents.js';
+import { columnsOf } from '../../../server/process/table.js';
+import type { ListOptions } from '../../../features/backups/client/target/list-snapshots.js';
+import { openTarget, type TargetOptions } from '../../../features/backups/client/target/open-target.js';
+import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
+import {
+  readTargetContents,
+  type SnapshotState,
+  type TargetContents,
+} from '../../../features/backups/client/target/target-contents.js';
 
 const NOTES: Readonly<Record<SnapshotState, string>> = {
   Current: '',

@@ -3,13 +3,13 @@ import type { ClusterClient, ConnectOptions } from '../../../client/cluster-clie
 import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
 import type { CoverageState, InventoryItem } from '../../../schemas/backups/inventory.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { columnsOf } from '../../output/table.js';
-import { describeGaps } from './describe-gaps.js';
+import { columnsOf } from '../../../server/process/table.js';
+import { describeGaps } from '../../../features/backups/client/cluster/describe-gaps.js';
 import { describePolicy } from './describe-policy.js';
-import { ignoreCodes } from './list-items.js';
-import { cellsOf } from './list-snapshots.js';
-import { type ListedClaim, readBackups } from './read-backups.js';
-import { readInventory } from './read-inventory.js';
+import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
+import { cellsOf } from '../../../features/backups/client/target/list-snapshots.js';
+import { type ListedClaim, readBackups } from '../../../features/backups/client/cluster/read-backups.js';
+import { readInventory } from '../../../features/backups/client/cluster/read-inventory.js';
 
 interface ListOptions extends ConnectOptions {
   readonly namespace?: string;

@@ -5,11 +5,11 @@ import { BACKUP_NAMESPACE } from '../../../schemas/backups/backup-policy.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
-import { describeGaps } from './describe-gaps.js';
-import { createRequest, followRequest } from './follow-request.js';
-import { ignoreCodes } from './list-items.js';
-import { readBackups } from './read-backups.js';
-import { readInventory } from './read-inventory.js';
+import { describeGaps } from '../../../features/backups/client/cluster/describe-gaps.js';
+import { createRequest, followRequest } from '../../../features/backups/client/cluster/follow-request.js';
+import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
+import { readBackups } from '../../../features/backups/client/cluster/read-backups.js';
+import { readInventory } from '../../../features/backups/client/cluster/read-inventory.js';
 
 export const backUpNow = (options: ConnectOptions & { readonly namespace?: string }): Promise<void> =>
   withClient(options, async (client) => {

@@ -19,12 +19,12 @@ import type { TargetEntry } from '../../../schemas/messages/backup-jobs.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { openClusterRepository } from './cluster-snapshot.js';
-import { type OpenTarget, openTargetWith } from './open-target.js';
-import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
-import { acceptPlan } from './policy-plan.js';
-import { adoptTarget, patchPolicy } from './policy-writes.js';
-import { unlistMissingSnapshots } from './unlist-snapshots.js';
+import { openClusterRepository } from '../../../features/backups/client/target/cluster-snapshot.js';
+import { type OpenTarget, openTargetWith } from '../../../features/backups/client/target/open-target.js';
+import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
+import { acceptPlan } from '../../../features/backups/client/cluster/policy-plan.js';
+import { adoptTarget, patchPolicy } from '../../../features/backups/client/cluster/policy-writes.js';
+import { unlistMissingSnapshots } from '../../../features/backups/client/target/unlist-snapshots.js';
 
 interface ResumeOptions extends OwnClusterOptions {
   readonly yes?: boolean;

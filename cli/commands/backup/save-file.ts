@@ -20,8 +20,8 @@ import { isInteractive } from '../../../server/process/prompt.js';
 import { visibleCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { troupeVersion } from '../../../server/process/version.js';
-import { parseFlagValues, pickFlags } from '../up/flag-values.js';
-import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
+import { parseFlagValues, pickFlags } from '../../flags/up/flag-values.js';
+import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
 
 /** These apply to one start only, or are in machine.json. */
 const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|nodes|node-shapes)$/;

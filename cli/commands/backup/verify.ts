@@ -11,11 +11,15 @@ import { type InventoryItem, isAtRisk, labelOf, takeInventory } from '../../../s
 import { keyOfObject, splitKey } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { ClusterSnapshot } from './cluster-snapshot.js';
-import { countItems } from './describe-gaps.js';
-import { type OpenTarget, openTarget, type TargetOptions } from './open-target.js';
-import { identityOfHostPath } from './read-backups.js';
-import { readSource } from './read-inventory.js';
+import { ClusterSnapshot } from '../../../features/backups/client/target/cluster-snapshot.js';
+import { countItems } from '../../../features/backups/client/cluster/describe-gaps.js';
+import {
+  type OpenTarget,
+  openTarget,
+  type TargetOptions,
+} from '../../../features/backups/client/target/open-target.js';
+import { identityOfHostPath } from '../../../features/backups/client/cluster/read-backups.js';
+import { readSource } from '../../../features/backups/client/cluster/read-inventory.js';
 
 interface VerifyOptions extends TargetOptions {
   readonly namespace?: string;

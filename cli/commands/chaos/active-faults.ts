@@ -3,11 +3,11 @@ import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { ONLY_ACTORS_REFUSAL } from '../../../schemas/chaos/faults-api.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { type AdminOptions, withAdmin } from '../actors/cluster-admin.js';
-import { ChaosError } from './chaos-error.js';
-import { endListedFault, type ListedFault, listPodFaults } from './listed-pod-faults.js';
-import { readNamespace } from './plan-fields.js';
-import { statusLines } from './status-lines.js';
+import { type AdminOptions, withAdmin } from '../../../server/admin/cluster-admin.js';
+import { ChaosError } from '../../../chaos/chaos-error.js';
+import { endListedFault, type ListedFault, listPodFaults } from '../../../chaos/listed-pod-faults.js';
+import { readNamespace } from '../../../chaos/plan-fields.js';
+import { statusLines } from '../../../chaos/status-lines.js';
 
 export interface ScopeOptions extends AdminOptions {
   /** Limits the command to the faults in this namespace's pods. */

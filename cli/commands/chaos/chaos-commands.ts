@@ -4,10 +4,16 @@ import { experimentRecordLimits } from '../../../schemas/chaos/experiment-record
 import { examples } from '../../../server/process/command-line.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js';
-import { type FaultFlag, type FaultSyntax, faultTable, type FaultVerb, faultVerbs } from './fault-table.js';
+import {
+  type FaultFlag,
+  type FaultSyntax,
+  faultTable,
+  type FaultVerb,
+  faultVerbs,
+} from '../../../chaos/fault-table.js';
 import { addOperatorTest } from './operator/operator-command.js';
 import { addRehearse } from './rehearse/rehearse-commands.js';
-import { acceptValue } from './step-words.js';
+import { acceptValue } from '../../../chaos/step-words.js';
 
 export function addChaos(program: Command): void {
   const chaos = program

@@ -4,13 +4,13 @@ import { ForegroundClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { durationText } from '../../../server/process/durations.js';
-import { type AdminOptions, type ClusterAdmin, withAdmin } from '../actors/cluster-admin.js';
-import { type Action, actionDurationMs, needsClient } from './actions.js';
-import { ChaosError } from './chaos-error.js';
-import type { FaultWords } from './fault-table.js';
-import { injectAction } from './inject-action.js';
-import { parseFault } from './parse-action.js';
-import { PodFaults } from './pod-faults.js';
+import { type AdminOptions, type ClusterAdmin, withAdmin } from '../../../server/admin/cluster-admin.js';
+import { type Action, actionDurationMs, needsClient } from '../../../chaos/actions.js';
+import { ChaosError } from '../../../chaos/chaos-error.js';
+import type { FaultWords } from '../../../chaos/fault-table.js';
+import { injectAction } from '../../../chaos/inject-action.js';
+import { parseFault } from '../../../chaos/parse-action.js';
+import { PodFaults } from '../../../chaos/pod-faults.js';
 
 export function act(typed: FaultWords, options: AdminOptions): Promise<void> {
   const action = parseFault(typed);

@@ -18,8 +18,8 @@ import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { describeCluster } from '../../cluster/describe-clusters.js';
 import { requireLocal } from '../../cluster/require-cluster.js';
-import { ignoreCodes } from '../backup/list-items.js';
-import { readDeleted } from '../volume/find-deleted.js';
+import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
+import { readDeleted } from '../../cluster/deleted-volumes.js';
 
 type Kind = MembershipChange['kind'];
 

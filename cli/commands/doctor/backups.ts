@@ -4,9 +4,9 @@ import type { BackupPolicy } from '../../../schemas/backups/backup-policy.js';
 import { isAtRisk, labelOf } from '../../../schemas/backups/inventory.js';
 import { bad, type Finding, summarizeNames, warn } from '../../../schemas/findings/finding.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { ignoreCodes } from '../backup/list-items.js';
-import { type Backups, readBackups } from '../backup/read-backups.js';
-import { readInventory } from '../backup/read-inventory.js';
+import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
+import { type Backups, readBackups } from '../../../features/backups/client/cluster/read-backups.js';
+import { readInventory } from '../../../features/backups/client/cluster/read-inventory.js';
 
 export async function backupFindings(client: ClusterClient): Promise<Finding[]> {
   const backups = await readBackups(client).catch(ignoreCodes(403, 404));

@@ -14,7 +14,7 @@ import { bad, type Finding, ok, summarizeNames, warn } from '../../../schemas/fi
 import type { Node } from '../../../schemas/meta/object.js';
 import { requestDataPathReport } from '../../../server/node/data-path-file.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { readerOf } from '../network/cluster-reader.js';
+import { readerOf } from '../../../client/trace-reader.js';
 
 const ABOUT = 'data path';
 /** All are tested at once, so the command takes no longer than one node's deadline. */

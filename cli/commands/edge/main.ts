@@ -6,9 +6,9 @@ import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { withClient } from '../network/main.js';
-import { stepLines } from '../network/network-view.js';
+import { stepLines } from '../../output/network-view.js';
 import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
-import { readerOf } from '../network/cluster-reader.js';
+import { readerOf } from '../../../client/trace-reader.js';
 import { formatProxyStatus } from './status-view.js';
 import { traceUrl } from '../../../networking/trace/trace-url.js';
 

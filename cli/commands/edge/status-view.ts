@@ -3,7 +3,7 @@ import type { VirtualHost, ServerName } from '../../../networking/proxy/routing-
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import { actionText, pathText } from '../../../networking/trace/route-text.js';
 import { parseTime } from '../../../schemas/meta/time.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
 
 const ROWS_MAX = 200;

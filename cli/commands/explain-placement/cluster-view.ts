@@ -1,6 +1,6 @@
 /** Formats the placement of a workload among clusters as text. */
 import type { RecordedAuction, Share } from '../../../schemas/federation/allocation.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import type { ClusterPlacement } from './cluster-placement.js';
 import { indented } from './placement-view.js';
 

@@ -1,5 +1,5 @@
 /** Formats the placement of a DaemonSet as text. */
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import type { DaemonPlacement } from './daemon-placement.js';
 import { indented } from './placement-view.js';
 import { remedyRows } from '../../../schemas/placement/remedies.js';

@@ -7,7 +7,7 @@ import type {
   ScoredNode,
 } from '../../../schemas/messages/placement.js';
 import { isPinnedToOtherNode } from '../../../schemas/meta/node-hurdles.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { requestsText } from '../../../schemas/placement/amounts.js';
 import { policyFacts } from '../../../schemas/placement/policy-texts.js';
 import { namesText, remedyRows } from '../../../schemas/placement/remedies.js';

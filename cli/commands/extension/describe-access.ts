@@ -3,7 +3,7 @@ import type { Extension } from '../../../sdk/definitions/extension.js';
 import { formatLabelSelector } from '../../../schemas/meta/label-selector.js';
 import { type Permission, permissionsOf } from '../../../sdk/manifests/permissions.js';
 import { EXEMPT_NAMESPACES, operationsOf } from '../../../sdk/manifests/webhook-manifests.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 const RUNS_PODS = /^(pods|deployments|replicasets|statefulsets|daemonsets|jobs|cronjobs)$/;
 

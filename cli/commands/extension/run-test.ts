@@ -3,7 +3,7 @@ import { commandLine, displayPath } from '../../../server/process/command-line.j
 import { SimulatorThread } from '../../../simulator/extension/simulator-thread.js';
 import { testExtension } from '../../../simulator/extension/test-extension.js';
 import type { SeedResult } from '../../../simulator/extension/test-seed.js';
-import { formatFailure, formatStory } from './test-report.js';
+import { formatFailure, formatStory } from '../../../simulator/extension/test-report.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface TestFlags {

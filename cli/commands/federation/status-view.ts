@@ -15,7 +15,7 @@ import { keyOfObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { commandLine, followUpLine } from '../../../server/process/command-line.js';
 import { ageText } from '../../output/age-text.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 const LINES_MAX = 20;
 const MEMBER_HEADINGS = ['MEMBER', 'STATUS', 'SINCE', 'VERSION', 'APPLIED', 'NODES', 'LABELS'];

@@ -6,10 +6,10 @@ import { embedFiles } from '../../../fleet/settings/setting-files.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { findSettingsPluginProblem } from '../../../server/flags/network-plugin-flags.js';
 import { readLastStart } from '../../../server/process/last-start.js';
-import { hasLifetime } from '../up/flag-lifetimes.js';
-import { describeFlags, pickFlags } from '../up/flag-values.js';
-import { NO_START, toStartRecord, withoutContradicted } from '../up/kept-settings.js';
-import { readMachineSettings } from '../up/machine-settings.js';
+import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
+import { describeFlags, pickFlags } from '../../flags/up/flag-values.js';
+import { NO_START, toStartRecord, withoutContradicted } from '../../flags/up/kept-settings.js';
+import { readMachineSettings } from '../../flags/up/machine-settings.js';
 
 /** The migration itself deals with these, or they describe only a single process. */
 const NOT_MENTIONED = ['--api', '--authorization-mode', '--dashboard-port', '--node-shapes', '--nodes', '--runtime'];

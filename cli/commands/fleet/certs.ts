@@ -5,7 +5,7 @@ import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { findCluster } from '../../../client/find-cluster.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import {
   formatCells,
   isNotYetValid,

@@ -10,7 +10,7 @@ import { tokenSecretName } from '../../../schemas/fleet/machine-record.js';
 import { commandLine, followUpLine } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 import type { Site } from '../../../schemas/sites/site.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { decideReturn, readReturning } from '../../../fleet/join/former-machines.js';
 import { formerIdOf } from '../../../schemas/fleet/former-machine.js';
 

@@ -234,7 +234,7 @@ function addMachines(program: Command): void {
     .option('--to <node>', 'Where to move the volumes (default: suitable nodes in the same site)')
     .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))
-    .action(async (name, options) => (await import('../volume/drain.js')).drain(name, options));
+    .action(async (name, options) => (await import('./drain.js')).drain(name, options));
   withClusterOrFleet(machines.command('release'), ['controlPlane'])
     .description('Let the pods and CSI volumes of a machine that is switched off move to other nodes')
     .argument('<name>', 'Machine name')

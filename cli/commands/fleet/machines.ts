@@ -5,7 +5,7 @@ import { Progress } from '../../../server/process/progress.js';
 import { describeLoss } from '../../../fleet/health/describe-health.js';
 import { assertMayLose, isAlreadyLost, type GuardOptions } from '../../../fleet/maintenance/loss-guard.js';
 import { readMachineSummaries } from '../../../fleet/maintenance/machine-summaries.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { joinArgumentsOf } from '../../../fleet/settings/plugin-change.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { FleetRecords } from '../../../fleet/state/fleet-records.js';

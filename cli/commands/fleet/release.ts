@@ -10,7 +10,7 @@ import { followUpLine } from '../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
-import { listItems } from '../backup/list-items.js';
+import { listItems } from '../../../features/backups/client/cluster/list-items.js';
 import { describeRefusal, findSignOfLife } from './release-refusal.js';
 
 const POLL_MS = 500;

@@ -3,7 +3,7 @@ import type { Rollout } from '../../../fleet/rollout/rollout.js';
 import { manifestOf } from '../../../fleet/rollout/rollout-records.js';
 import { progressOf, stageOf, stateOf, type Worker } from '../../../fleet/rollout/rollout-rules.js';
 import { isOlder } from '../../../schemas/release-order.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 const HINTS: Readonly<Record<string, string>> = {
   Offline: 'will be upgraded when it returns',

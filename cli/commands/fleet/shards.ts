@@ -12,7 +12,7 @@ import type { ClusterFormat } from '../../../runtime/snapshots/redis/cluster-for
 import { storedKinds } from '../../../schemas/kind-registry.js';
 import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 type DividedBy = 'namespace' | 'name';
 

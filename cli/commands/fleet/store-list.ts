@@ -8,7 +8,7 @@ import type { ServerInfo } from '../../../runtime/snapshots/redis/server-info.js
 import { HOME } from '../../../runtime/snapshots/servers/store-map.js';
 import type { StoreServer } from '../../../runtime/snapshots/servers/store-server.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 interface ServerStatus {
   readonly name: string;

@@ -5,7 +5,7 @@ import type { Node } from '../../../schemas/meta/object.js';
 import { release, troupeVersionIn } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { prepareConnectionErrors } from '../../cluster/prepare-errors.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { type StoreOptions, storeAccess, withFormat } from '../../../fleet/store/store-access.js';
 import { stdout } from '../../../server/process/terminal.js';
 

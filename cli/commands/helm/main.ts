@@ -11,7 +11,7 @@ import { commandStart } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { prepareConnectionErrors } from '../../cluster/prepare-errors.js';
-import { checkNpmFlags } from '../k/npm-flags.js';
+import { checkNpmFlags } from '../../flags/npm-flags.js';
 import { type HelmInvocation, needsKubeconfig, splitArguments } from './split-arguments.js';
 
 /** Without one of these, Helm would change another release or change it in another way. */

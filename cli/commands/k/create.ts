@@ -2,8 +2,8 @@
  * `create`: creates objects from files, with support for `generateName`, or a one-off Job from an image or a CronJob.
  */
 import { ServerError } from '../../../client/cluster-client.js';
-import { ManifestError, targetOf } from './manifest-target.js';
-import { readManifests } from './manifests.js';
+import { ManifestError, targetOf } from '../../../client/apply/manifest-target.js';
+import { readManifests } from '../../../server/process/read-manifests.js';
 import { pathOf, shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';

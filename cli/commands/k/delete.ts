@@ -4,8 +4,8 @@
  */
 import { ServerError } from '../../../client/cluster-client.js';
 import { compileLabelSelector } from '../../../schemas/meta/label-selector.js';
-import { targetOf } from './manifest-target.js';
-import { readManifests } from './manifests.js';
+import { targetOf } from '../../../client/apply/manifest-target.js';
+import { readManifests } from '../../../server/process/read-manifests.js';
 import type { ResourceType } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';

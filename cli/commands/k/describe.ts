@@ -9,7 +9,7 @@ import { countedSelector, workloadLines } from './describe-workloads.js';
 import { podsOf } from './pod-choice.js';
 import type { Target } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 interface Event {

@@ -7,7 +7,7 @@ import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import { ServerError } from '../../../client/cluster-client.js';
 import { collectionOf, pathOf, type ResourceType, shownName, type Target } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
-import { type Table, TablePrinter, tableType, type TableView } from '../../output/table.js';
+import { type Table, TablePrinter, tableType, type TableView } from '../../../server/process/table.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { tableTransport } from './table-transport.js';
 

@@ -6,14 +6,14 @@ import { withHelpLayout } from '../../help-layout.js';
 import { commandStart, commandText } from '../../../server/process/command-line.js';
 import { helpAsFlag } from '../../help-word.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
-import type { ApplyOptions } from './apply.js';
+import type { ApplyOptions } from '../../cluster/apply-files.js';
 import { normalizeArgs, checkCommand } from './command-words.js';
 import type { CreateOptions } from './create.js';
 import type { DeleteOptions } from './delete.js';
 import type { ExecOptions } from './exec.js';
 import type { GetOptions } from './get.js';
 import type { LogsOptions } from './logs.js';
-import { checkNpmFlags } from './npm-flags.js';
+import { checkNpmFlags } from '../../flags/npm-flags.js';
 import type { RolloutOptions } from './rollout.js';
 import type { CommonOptions, Session } from '../../../client/session.js';
 import type { WaitOptions } from './wait.js';
@@ -132,7 +132,8 @@ function addWriting(command: AddCommand): void {
     'apply',
     'Create or update objects from manifests',
     [`apply -f ${exampleDisplayPath('hello.yaml')}`, 'apply -f manifests/', 'apply -f - < web.yaml'],
-    async (session, _args, options: ApplyOptions) => (await import('./apply.js')).apply(session, options),
+    async (session, _args, options: ApplyOptions) =>
+      (await import('../../cluster/apply-files.js')).apply(session, options),
   )
     .requiredOption('-f, --filename <file...>', 'YAML or JSON file, directory, or - for stdin')
     .addOption(new Option('--dry-run <where>', 'Validate without changing anything').choices(['server']));

@@ -6,7 +6,7 @@ import { shownName } from '../../../client/resource-types.js';
 import { restartedSpec, type Revision, revisionsOf, rollbackPatch } from '../../../schemas/workloads/revisions.js';
 import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import type { Session } from '../../../client/session.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { commandText } from '../../../server/process/command-line.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 

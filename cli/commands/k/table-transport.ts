@@ -2,7 +2,7 @@
 import type { ApiRequests } from '../../../client/transport/api-requests.js';
 import type { ApiCall, ApiTransport, WatchEvent } from '../../../client/transport/api-transport.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { type Table, tableType } from '../../output/table.js';
+import { type Table, tableType } from '../../../server/process/table.js';
 
 const objectsOf = ({ rows }: Table): KubeObject[] =>
   (rows ?? []).map((row) => ({ ...(row.object as KubeObject), row }));

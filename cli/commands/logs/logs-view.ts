@@ -3,7 +3,7 @@ import { type ArchivedEvent, gapCauses } from '../../../schemas/logs/log-run.js'
 import type { FoundGap, FoundLine } from '../../../schemas/logs/log-search.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
 import type { LogsOptions } from './search-parameters.js';
-import { plainLogLine } from '../../output/plain-log-line.js';
+import { plainLogLine } from '../../../server/process/plain-log-line.js';
 
 function originOf(item: FoundLine | FoundGap, { allNamespaces, events, system }: LogsOptions): string {
   if (system || events) return `${item.node} ${item.container}`;

@@ -5,12 +5,12 @@
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { parseServiceReference } from '../../../networking/trace/service-reference.js';
-import { formatNetworkStatus, traceLines } from './network-view.js';
+import { formatNetworkStatus, traceLines } from '../../output/network-view.js';
 import { traceConnection } from '../../../networking/trace/trace-connection.js';
 import type { NetworkStatus } from '../../../networking/services/network-status.js';
 import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
 import { isSimulatedNode, readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
-import { readerOf } from './cluster-reader.js';
+import { readerOf } from '../../../client/trace-reader.js';
 import { stdout } from '../../../server/process/terminal.js';
 
 export interface NetworkOptions extends ConnectOptions {

@@ -26,10 +26,13 @@ export async function runInNodeContainer([command, clusterId = '']: readonly str
   if (command === 'agent') return serveAgent(clusterId);
   if (command === 'distributed-agent') return serveDistributedAgent(clusterId);
   if (command === 'demo-image')
-    await (await import('../up/demo-image.js')).buildDemoImage(dockerImageStore({ socketPath: ENGINE_SOCKET }), {
-      yes: false,
-      progress: new Progress(),
-    });
+    await (await import('../../../server/node/demo-image.js')).buildDemoImage(
+      dockerImageStore({ socketPath: ENGINE_SOCKET }),
+      {
+        yes: false,
+        progress: new Progress(),
+      },
+    );
   else if (command === 'list-volumes') process.stdout.write(JSON.stringify(listVolumes()));
   else await removePods(clusterId, command === 'kill-pods');
   process.stdout.write(DONE, () => process.exit());

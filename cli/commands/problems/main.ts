@@ -1,7 +1,7 @@
 /** `troupe problems`. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import type { ProblemList } from '../../../schemas/problems/problem.js';
-import { explainOldServer } from '../../output/old-server.js';
+import { explainOldServer } from '../../../client/old-server.js';
 import { problemLines } from './problems-view.js';
 import { stdout } from '../../../server/process/terminal.js';
 

@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { setSelectedCluster } from '../../../server/process/command-line.js';
 import { clusterArguments, VOLUME_PLACES, withKubeconfig } from '../../flags/cluster-flags.js';
 import { chooseKubeconfig } from '../backup/claim-commands.js';
-import type { NamespaceOptions } from '../backup/namespace/restore-namespace.js';
+import type { NamespaceOptions } from './restore-namespace.js';
 
 const OWN = ['namespace', 'as', 'node', 'hostPath', 'asIs', 'kubeconfig', 'context'];
 const SHARED = [
@@ -66,8 +66,7 @@ export async function restoreNamespaceOr(command: Command, restoreCluster: () =>
     throw new Error('a backup file restores only the whole cluster: use --recovery-file with --namespace');
   (await import('../../cluster/require-cluster.js')).refuseElsewhere(given, VOLUME_PLACES);
   const { hostPath } = options;
-  if (hostPath !== undefined)
-    return (await import('../backup/host-paths/restore-host-path.js')).restoreHostPath({ ...options, hostPath });
+  if (hostPath !== undefined) return (await import('./restore-host-path.js')).restoreHostPath({ ...options, hostPath });
   if (isGiven('asIs')) throw new Error('--as-is needs --host-path');
-  await (await import('../backup/namespace/restore-namespace.js')).restoreNamespace(options);
+  await (await import('./restore-namespace.js')).restoreNamespace(options);
 }

@@ -13,7 +13,7 @@ import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
-import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
+import { retryRequests } from '../../../client/retry-requests.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { flushTreeSync } from '../../../runtime/process/atomic-file.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
@@ -26,24 +26,35 @@ import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { ClusterSnapshot } from '../backup/cluster-snapshot.js';
-import { findOwnCluster, ownClusterFlags } from '../backup/own-cluster.js';
-import { patchPolicy, writeSecret } from '../backup/policy-writes.js';
-import { applyTargetFlags, readRecoveryFile, type TargetFlags } from '../backup/recovery-file.js';
+import { ClusterSnapshot } from '../../../features/backups/client/target/cluster-snapshot.js';
+import { findOwnCluster, ownClusterFlags } from '../../cluster/own-cluster.js';
+import { patchPolicy, writeSecret } from '../../../features/backups/client/cluster/policy-writes.js';
+import {
+  applyTargetFlags,
+  readRecoveryFile,
+  type TargetFlags,
+} from '../../../features/backups/client/target/recovery-file.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
-import { countItems } from '../backup/describe-gaps.js';
-import { type OpenTarget, openTargetWith } from '../backup/open-target.js';
-import { readSource } from '../backup/read-inventory.js';
-import { checkContents, describeContents } from '../backup/backup-contents.js';
-import { beginRecovery } from './begin-recovery.js';
-import { concludeSourceRun } from './conclude-run.js';
-import { type HostPathOptions, HostPathRestorer } from '../backup/host-paths/host-path-restorer.js';
-import { findUnusedHostPaths } from '../backup/host-paths/unused-host-paths.js';
-import { findOwnNodeName } from '../backup/own-node.js';
-import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
+import { countItems } from '../../../features/backups/client/cluster/describe-gaps.js';
+import { type OpenTarget, openTargetWith } from '../../../features/backups/client/target/open-target.js';
+import { readSource } from '../../../features/backups/client/cluster/read-inventory.js';
+import { checkContents, describeContents } from '../../../features/backups/client/target/backup-contents.js';
+import { beginRecovery } from '../../../features/backups/client/recovery/begin-recovery.js';
+import { concludeSourceRun } from '../../../features/backups/client/recovery/conclude-run.js';
+import {
+  type HostPathOptions,
+  HostPathRestorer,
+} from '../../../features/backups/client/host-paths/host-path-restorer.js';
+import { findUnusedHostPaths } from '../../../features/backups/client/host-paths/unused-host-paths.js';
+import { findOwnNodeName } from '../../cluster/own-node.js';
+import {
+  type RecoveryJournal,
+  readJournal,
+  updateJournal,
+} from '../../../features/backups/client/recovery/recovery-journal.js';
 import { type RestoreFileOptions, restoreFile } from './restore-file.js';
-import { VolumeRecovery } from './volume-recovery.js';
-import { type Shortfalls, WorkloadRecovery } from './workload-recovery.js';
+import { VolumeRecovery } from '../../../features/backups/client/recovery/volume-recovery.js';
+import { type Shortfalls, WorkloadRecovery } from '../../../features/backups/client/recovery/workload-recovery.js';
 
 export interface RecoverOptions extends RestoreFileOptions, TargetFlags, HostPathOptions {
   readonly recoveryFile?: string;

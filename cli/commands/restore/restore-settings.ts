@@ -13,8 +13,8 @@ import { collectValues } from '../../../server/flags/access-flags.js';
 import { networkFile } from '../../../server/node/machine-network.js';
 import { machineFiles, type PersistedMachine } from '../../../server/node/persisted-machine.js';
 import { saveLastStart } from '../../../server/process/last-start.js';
-import { toArguments } from '../up/flag-values.js';
-import { settingsAmong } from '../up/kept-settings.js';
+import { toArguments } from '../../flags/up/flag-values.js';
+import { settingsAmong } from '../../flags/up/kept-settings.js';
 
 export interface StartOverrides {
   readonly api?: string;

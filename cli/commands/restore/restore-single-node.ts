@@ -15,7 +15,7 @@ import { generationAt } from '../../../runtime/snapshots/type-ledger.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
 import { runsContainers } from '../../../server/flags/runtime-name.js';
 import { takeDown } from '../../../server/lifecycle/down.js';
-import { runningClusters } from '../../../server/lifecycle/running-clusters.js';
+import { runningClusters } from '../../../server/process/running-clusters.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
 import { commandLine, displayPath } from '../../../server/process/command-line.js';
@@ -25,11 +25,11 @@ import { runningCluster } from '../../../server/process/run-file.js';
 import { withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
 import { describeCluster } from '../../cluster/describe-clusters.js';
 import { isLocal } from '../../cluster/require-cluster.js';
-import { listAll } from '../backup/own-cluster.js';
+import { listAll } from '../../cluster/own-cluster.js';
 import { readStartFlags } from '../backup/save-file.js';
-import { NODES, removeNode } from './lost-nodes.js';
-import { findOwnNodeName } from '../backup/own-node.js';
-import { JOURNAL } from './recovery-journal.js';
+import { NODES, removeNode } from '../../../features/backups/client/recovery/lost-nodes.js';
+import { findOwnNodeName } from '../../cluster/own-node.js';
+import { JOURNAL } from '../../../features/backups/client/recovery/recovery-journal.js';
 import { CONFIG, restoreSettings, type StartOverrides } from './restore-settings.js';
 
 export interface SingleNodeOptions extends StartOverrides {

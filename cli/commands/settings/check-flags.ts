@@ -5,7 +5,7 @@ import { embedFiles } from '../../../fleet/settings/setting-files.js';
 import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { parseIp } from '../../../schemas/go/ip-address.js';
-import { pickFlags } from '../up/flag-values.js';
+import { pickFlags } from '../../flags/up/flag-values.js';
 
 /** Throws a one-line Error. A fleet restricts the audit log's path, so that is not checked. */
 export async function checkFlags(flags: SettingFlags): Promise<void> {

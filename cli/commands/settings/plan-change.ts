@@ -1,11 +1,11 @@
 /** Decides what `troupe settings set` and `unset` change in the record of a cluster of `troupe up`. Pure. */
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import { hasLifetime, isKept } from '../up/flag-lifetimes.js';
-import { pickFlags } from '../up/flag-values.js';
+import { hasLifetime, isKept } from '../../flags/up/flag-lifetimes.js';
+import { pickFlags } from '../../flags/up/flag-values.js';
 import { COMPONENT_DEFAULTS } from './component-defaults.js';
-import { type StartRecord, settingsAmong, withoutContradicted } from '../up/kept-settings.js';
-import { MACHINE_FIELDS } from '../up/machine-settings.js';
+import { type StartRecord, settingsAmong, withoutContradicted } from '../../flags/up/kept-settings.js';
+import { MACHINE_FIELDS } from '../../flags/up/machine-settings.js';
 
 export interface SettingsChange {
   readonly set: SettingFlags;

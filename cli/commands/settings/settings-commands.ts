@@ -5,7 +5,7 @@ import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { commandLine, examples } from '../../../server/process/command-line.js';
 import { withKubeconfig } from '../../flags/cluster-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
-import { isKept } from '../up/flag-lifetimes.js';
+import { isKept } from '../../flags/up/flag-lifetimes.js';
 
 const load = () => import('./main.js');
 

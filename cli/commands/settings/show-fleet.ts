@@ -2,7 +2,7 @@
 import { localControlPlaneNode, runsControlPlane } from '../../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { MachinesOptions } from '../../../fleet/state/cluster-access.js';
 import { type NodeState, nodeStates } from '../../../fleet/settings/node-states.js';

@@ -4,7 +4,7 @@ import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { hidePasswords } from '../../output/hide-passwords.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { readSingleNodeState, resolveFlagName, unkeptFlags } from './single-node-state.js';
 
 /** `cluster` has the same meaning as in a fleet. */

@@ -5,10 +5,10 @@ import { nearestWord } from '../../../schemas/nearest-word.js';
 import { assertStartable } from '../../../server/node/data-directory.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { type LastStart, readLastStart } from '../../../server/process/last-start.js';
-import { FLAGS_BY_LIFETIME, hasLifetime } from '../up/flag-lifetimes.js';
-import { pickFlags } from '../up/flag-values.js';
-import { type StartRecord, toStartRecord } from '../up/kept-settings.js';
-import { readMachineSettings } from '../up/machine-settings.js';
+import { FLAGS_BY_LIFETIME, hasLifetime } from '../../flags/up/flag-lifetimes.js';
+import { pickFlags } from '../../flags/up/flag-values.js';
+import { type StartRecord, toStartRecord } from '../../flags/up/kept-settings.js';
+import { readMachineSettings } from '../../flags/up/machine-settings.js';
 
 export interface SingleNodeState extends StartRecord {
   readonly last: LastStart;

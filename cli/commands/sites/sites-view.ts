@@ -2,7 +2,7 @@
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { SiteNodeReport, SiteReport } from '../../../schemas/sites/site-report.js';
 import { ageText } from '../../output/age-text.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 const HEAD = ['READY', 'LAST CONTACT', 'SENT', 'RECEIVED', 'VERSION', 'PENDING'];
 const NONE = '<none>';

@@ -15,7 +15,7 @@ import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, checkServices, reporter, reportingFailure, shortList } from './stack-session.js';
 import type { Doubt } from '../../../compose/deploy/other-projects.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { keepDataOutOfBuilds } from './data-out-of-builds.js';
 import { withLock } from './locked-session.js';

@@ -4,7 +4,7 @@ import { type LogLine, readLogs } from '../../../compose/deploy/stack-logs.js';
 import { serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, reporter, reportingFailure, requireContainers, withApi } from './stack-session.js';
-import { plainLogLine } from '../../output/plain-log-line.js';
+import { plainLogLine } from '../../../server/process/plain-log-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 
 interface LogsFlags extends ClusterOptions {

@@ -14,7 +14,7 @@ import { checkOrigin, listWorkloads } from '../../../compose/operate/list-worklo
 import { serviceNameOf } from '../../../schemas/stacks/service-actions.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { withLockedApi } from './locked-session.js';
 import { resolveTarget, type TargetOptions } from './resolve-target.js';
 import { checkServices, missingStack, reporter, reportingFailure, shortList } from './stack-session.js';

@@ -5,7 +5,7 @@ import { StackApi } from '../../../compose/deploy/stack-api.js';
 import { type Reporter, StackError } from '../../../compose/deploy/stack-error.js';
 import { type ContainerSummary, listContainers, listStacks } from '../../../compose/deploy/stack-status.js';
 import { followUpLine } from '../../../server/process/command-line.js';
-import { plainLogLine } from '../../output/plain-log-line.js';
+import { plainLogLine } from '../../../server/process/plain-log-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 
 export interface ClusterOptions extends ConnectOptions {

@@ -5,7 +5,7 @@ import { addressesText } from './addresses-text.js';
 import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, reportingFailure, requireContainers, withApi } from './stack-session.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 interface StatusFlags extends ClusterOptions {
   readonly output?: 'json';

@@ -2,7 +2,7 @@
 import type { DistributedStatus } from '../../../fleet/distributed/status-file.js';
 import type { PartReport } from '../../../schemas/messages/supervisor.js';
 import { durationText } from '../../../server/process/durations.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 export type DistributedParts = Pick<DistributedStatus, 'parts' | 'faults' | 'unavailablePorts'>;
 

@@ -4,7 +4,7 @@ import { ClusterClient, type ConnectOptions } from '../../../client/cluster-clie
 import { takenPortsOf } from '../../../networking/services/node-network-condition.js';
 import type { KubeObject, Node, Secret } from '../../../schemas/meta/object.js';
 import type { Problem, ProblemList } from '../../../schemas/problems/problem.js';
-import { readerOf } from '../network/cluster-reader.js';
+import { readerOf } from '../../../client/trace-reader.js';
 import type { KnownSecrets } from './known-secrets.js';
 import { pickFields } from './pick-fields.js';
 import { REDACTED } from './redact-patterns.js';

@@ -3,7 +3,7 @@ import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { pollUntil, SystemClock } from '../../../runtime/process/clock.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../../schemas/meta/object.js';
-import type { Definition } from './read-definitions.js';
+import type { Definition } from '../../../chaos/test-cluster/read-definitions.js';
 
 const API_VERSION = 'apiextensions.k8s.io/v1';
 const POLL = { deadlineMs: 60_000, intervalMs: 10 };

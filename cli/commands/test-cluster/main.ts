@@ -1,12 +1,12 @@
 /** `troupe test-cluster`: runs a cluster in this process for as long as a command runs. */
 import { once } from 'node:events';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
-import { commandEnvironment } from './command-environment.js';
-import { exitWithParent } from './exit-with-parent.js';
-import type { ApiProxy } from './proxy/api-proxy.js';
+import { commandEnvironment } from '../../../chaos/test-cluster/command-environment.js';
+import { exitWithParent } from '../../../server/process/exit-with-parent.js';
+import type { ApiProxy } from '../../../chaos/test-cluster/proxy/api-proxy.js';
 import { type ExitStatus, exitAs, runCommand } from './run-command.js';
 import { type TestClusterOptions, validateOptions } from './test-cluster-options.js';
-import { Watchdog } from './watchdog.js';
+import { Watchdog } from '../../../chaos/test-cluster/watchdog.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 /** Never returns: this process exits as the command did, or with 1 if the cluster could not be started or removed. */
@@ -14,7 +14,8 @@ export async function runTestCluster(command: readonly string[], options: TestCl
   validateOptions(command, options);
   let isStopping = false;
   exitWithParent(() => isStopping);
-  const definitions = options.crds && (await import('./read-definitions.js')).readDefinitions(options.crds);
+  const definitions =
+    options.crds && (await import('../../../chaos/test-cluster/read-definitions.js')).readDefinitions(options.crds);
   const watchdog = new Watchdog((options.runtime ?? 'simulated') !== 'simulated');
   let status: ExitStatus = 1;
   try {
@@ -44,7 +45,7 @@ export async function runTestCluster(command: readonly string[], options: TestCl
 }
 
 async function startLagging(kubeconfigPath: string, lagMs: number): Promise<ApiProxy> {
-  const proxy = await (await import('./proxy/api-proxy.js')).ApiProxy.start(
+  const proxy = await (await import('../../../chaos/test-cluster/proxy/api-proxy.js')).ApiProxy.start(
     kubeconfigPath,
     `${kubeconfigPath}.lagging`,
   );

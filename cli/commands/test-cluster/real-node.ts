@@ -6,7 +6,7 @@ import { persistMachine } from '../../../server/node/persisted-machine.js';
 import { resolveMachineOptions } from '../../../server/node/resolve-machine-options.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { disablePrompts } from '../../../server/process/prompt.js';
-import { locateNode } from '../up/node-location.js';
+import { locateNode } from '../../cluster/node-location.js';
 
 /**
  * Throws a one-line Error. Unlike `troupe up`, it starts no Docker Engine and installs no package, because those would

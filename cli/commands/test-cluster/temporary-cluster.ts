@@ -5,7 +5,7 @@ import { type EmbeddedCluster, startEmbeddedCluster } from '../../../server/embe
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { Progress } from '../../../server/process/progress.js';
 import { openLog } from './open-log.js';
-import type { Definition } from './read-definitions.js';
+import type { Definition } from '../../../chaos/test-cluster/read-definitions.js';
 import { admissionFlagsOf, type TestClusterOptions } from './test-cluster-options.js';
 import { untilCached } from './until-cached.js';
 

@@ -9,10 +9,10 @@ import { persistMachine } from '../../../server/node/persisted-machine.js';
 import { processPorts } from '../../../server/process/process-ports.js';
 import { Progress } from '../../../server/process/progress.js';
 import { writeRunFile } from '../../../server/process/run-file.js';
-import { defaultEdgePorts } from '../up/node-location.js';
+import { defaultEdgePorts } from '../../cluster/node-location.js';
 import { installDefinitions } from './install-definitions.js';
 import { openLog } from './open-log.js';
-import type { Definition } from './read-definitions.js';
+import type { Definition } from '../../../chaos/test-cluster/read-definitions.js';
 import { resolveRuntime } from './real-node.js';
 import type { TestClusterOptions } from './test-cluster-options.js';
 

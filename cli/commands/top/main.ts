@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { parseLongDurationMs } from '../../../schemas/logs/long-duration.js';
 import { type SelectorInput, selectorText } from '../../../schemas/meta/label-selector.js';
 import type { UsageHistoryList } from '../../../schemas/monitoring/usage-history.js';
-import { explainOldServer } from '../../output/old-server.js';
+import { explainOldServer } from '../../../client/old-server.js';
 import { CHART_WIDTH, topLines, type TopView } from './top-view.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 

@@ -7,7 +7,7 @@ import type {
   UsageInterval,
   UsageSeries,
 } from '../../../schemas/monitoring/usage-history.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 export interface TopView {
   readonly allNamespaces?: boolean;

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { buildDemoImage, DEMO_IMAGE } from './demo-image.js';
+import { buildDemoImage, DEMO_IMAGE } from '../../../server/node/demo-image.js';
 import { proxyResponder, type Responder, startForwarder } from './demo-forwarder.js';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
@@ -14,7 +14,7 @@ import { readPersistedMachine } from '../../../server/node/persisted-machine.js'
 import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { exampleFile } from '../../../server/process/installation.js';
-import { apply } from '../k/apply.js';
+import { apply } from '../../cluster/apply-files.js';
 import { collectionOf } from '../../../client/resource-types.js';
 import { openSession, type Session } from '../../../client/session.js';
 import { followCollection } from '../../../client/transport/follow-collection.js';

@@ -5,8 +5,8 @@
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import type { RunFile } from '../../../server/process/run-file.js';
-import { hasLifetime } from './flag-lifetimes.js';
-import { pickFlags } from './flag-values.js';
+import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
+import { pickFlags } from '../../flags/up/flag-values.js';
 
 type Flags = Readonly<Record<string, string>>;
 

@@ -3,10 +3,10 @@ import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { readLastStart, saveLastStart } from '../../../server/process/last-start.js';
-import { hasLifetime } from './flag-lifetimes.js';
-import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from './flag-values.js';
-import { NO_START, planStart, type StartPlan, type StartRecord, toStartRecord } from './kept-settings.js';
-import { readMachineSettings } from './machine-settings.js';
+import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
+import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from '../../flags/up/flag-values.js';
+import { NO_START, planStart, type StartPlan, type StartRecord, toStartRecord } from '../../flags/up/kept-settings.js';
+import { readMachineSettings } from '../../flags/up/machine-settings.js';
 import type { UpOptions, UpRequest } from './up.js';
 
 export class StartSettings {

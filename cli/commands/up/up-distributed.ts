@@ -26,7 +26,7 @@ import { writeRunFile } from '../../../server/process/run-file.js';
 import { isStopping, onStopSignal } from '../../../server/process/stop-signals.js';
 import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
-import { defaultEdgePorts } from './node-location.js';
+import { defaultEdgePorts } from '../../cluster/node-location.js';
 import { prepareEngine } from '../../../server/lifecycle/prepare-runtime.js';
 import { assertNotDistributedCopy } from './running-copy.js';
 import { startClients } from './start-clients.js';

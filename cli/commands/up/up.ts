@@ -22,7 +22,7 @@ import type { IngressProxySetting } from '../../../networking/proxy/ingress-prox
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
 import { describeDashboard } from './dashboard-line.js';
-import { askForNodeContainer, locateNode } from './node-location.js';
+import { askForNodeContainer, locateNode } from '../../cluster/node-location.js';
 import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
@@ -37,7 +37,7 @@ import { StartSettings } from './start-settings.js';
 import { exitIfDirectoryIsDeleted } from '../../../server/lifecycle/deleted-directory.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
-import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
+import { holdDataDirectoryOpen } from '../../../server/process/running-clusters.js';
 import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
 import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
 import { features } from '../../../server/features.js';

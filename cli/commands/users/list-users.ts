@@ -1,7 +1,7 @@
 /** `troupe user list`: lists users with their groups and certificate expiry. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import type { RegisteredUser } from '../../../schemas/kinds/access/user-registry.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { keyIdOf, readTrustedCas } from './trusted-cas.js';
 import { readUsers } from './user-records.js';
 import { userCommand } from './user-command.js';

@@ -5,9 +5,9 @@ import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations
 import { keyOf, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { ageText } from '../../output/age-text.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 import { withClient } from '../addon/addon-client.js';
-import { readDeleted } from './find-deleted.js';
+import { readDeleted } from '../../cluster/deleted-volumes.js';
 import type { DeletedVolume } from '../../../schemas/messages/deleted-volumes.js';
 import {
   type ClaimSize,

@@ -1,7 +1,7 @@
 /** `troupe volume purge`. */
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { withClient } from '../addon/addon-client.js';
-import { type DeletedClaimOptions, describeState, findDeleted, queryOf } from './find-deleted.js';
+import { type DeletedClaimOptions, describeState, findDeleted, queryOf } from '../../cluster/deleted-volumes.js';
 import { DELETED_VOLUMES_PATH } from '../../../schemas/messages/deleted-volumes.js';
 import { stdout } from '../../../server/process/terminal.js';
 

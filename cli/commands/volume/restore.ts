@@ -4,13 +4,22 @@ import type { TransferClaim, TransferVolume, VolumeTransferSpec } from '../../..
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
-import { runTransfer } from '../backup/follow-request.js';
-import { ignoreCodes } from '../backup/list-items.js';
-import { parseClaim } from '../backup/parse-claim.js';
-import { acceptPlan } from '../backup/policy-plan.js';
-import { readBackups } from '../backup/read-backups.js';
-import { describeOtherMachines, describeRestore, findLeftClaims } from './restore-plan.js';
-import { chooseSources, listSource, type RestoreSource, type SourceChoice } from './restore-sources.js';
+import { runTransfer } from '../../../features/backups/client/cluster/follow-request.js';
+import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
+import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
+import { acceptPlan } from '../../../features/backups/client/cluster/policy-plan.js';
+import { readBackups } from '../../../features/backups/client/cluster/read-backups.js';
+import {
+  describeOtherMachines,
+  describeRestore,
+  findLeftClaims,
+} from '../../../features/backups/client/volumes/restore-plan.js';
+import {
+  chooseSources,
+  listSource,
+  type RestoreSource,
+  type SourceChoice,
+} from '../../../features/backups/client/volumes/restore-sources.js';
 
 interface RestoreOptions extends ConnectOptions, SourceChoice {
   readonly as?: string;

@@ -3,8 +3,8 @@ import type { ClusterClient, ConnectOptions } from '../../../client/cluster-clie
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
-import { runTransfer } from '../backup/follow-request.js';
-import { parseClaim } from '../backup/parse-claim.js';
+import { runTransfer } from '../../../features/backups/client/cluster/follow-request.js';
+import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
 
 export async function moveVolume(
   key: string,

@@ -13,7 +13,7 @@ import {
 } from '../../../schemas/messages/deleted-volumes.js';
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { withClient } from '../addon/addon-client.js';
-import { type DeletedClaimOptions, findDeleted, queryOf } from './find-deleted.js';
+import { type DeletedClaimOptions, findDeleted, queryOf } from '../../cluster/deleted-volumes.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 

@@ -1,8 +1,8 @@
 /** Builds the copy of a cluster whose pods run on given nodes, without starting a control plane. */
 import { revisionData } from '../../../actors/controllers/workloads/revision-data.js';
-import { COPIED_FIELDS } from '../../../cli/commands/chaos/rehearse/copied-fields.js';
-import { Sanitizer } from '../../../cli/commands/chaos/rehearse/sanitizer.js';
-import type { Source } from '../../../cli/commands/chaos/rehearse/source.js';
+import { COPIED_FIELDS } from '../../../chaos/rehearse/copied-fields.js';
+import { Sanitizer } from '../../../chaos/rehearse/sanitizer.js';
+import type { Source } from '../../../chaos/rehearse/source.js';
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import { kindOfObject } from '../../../schemas/kind-registry.js';
 import { controllerRef, keyOfObject, type KubeObject, type Pod } from '../../../schemas/meta/object.js';

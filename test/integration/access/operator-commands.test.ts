@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import anyTest, { type TestFn } from 'ava';
-import type { RunReport } from '../../../cli/commands/chaos/report.js';
+import type { RunReport } from '../../../chaos/report.js';
 import { ClusterProcesses, RoleProcess, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
 import { until, waitFor } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';

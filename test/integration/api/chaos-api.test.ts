@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import anyTest, { type TestFn } from 'ava';
 import { parse } from 'yaml';
-import type { RunReport } from '../../../cli/commands/chaos/report.js';
+import type { RunReport } from '../../../chaos/report.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { jsonLines } from '../../../client/json-lines.js';
 import type { ActorList, Differences, HostItem } from '../../../schemas/chaos/actors-api.js';

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import type { OperatorReport } from '../../../cli/commands/chaos/operator/report.js';
+import type { OperatorReport } from '../../../chaos/operator/report.js';
 import { program } from '../../harness/cluster/run-rehearse.js';
 import { aDefinition, isRunning, TestClusterRun } from '../../harness/cluster/test-cluster-run.js';
 import { removeTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';

@@ -1,15 +1,18 @@
 /** Mutations of what commands and problems make of backups. */
 import type { TestedMutation } from '../tested-mutations.js';
 
-const OBJECTS = 'unit/cli/commands/backup/namespace-objects';
-const RESTORED = { module: 'cli/commands/backup/namespace/restored-objects.js', test: OBJECTS };
-const COPIED = { module: 'cli/commands/backup/namespace/copied-objects.js', test: OBJECTS };
-const NODES = { module: 'cli/commands/backup/node-chooser.js', test: 'unit/cli/commands/backup/node-chooser' };
+const OBJECTS = 'unit/features/backups/client/namespace-objects';
+const RESTORED = { module: 'features/backups/client/objects/restored-objects.js', test: OBJECTS };
+const COPIED = { module: 'features/backups/client/objects/copied-objects.js', test: OBJECTS };
+const NODES = {
+  module: 'features/backups/client/cluster/node-chooser.js',
+  test: 'unit/features/backups/client/node-chooser',
+};
 const PROBLEMS = {
   module: 'features/problems/finder/backup-findings.js',
   test: 'unit/features/problems/finder/backup-findings',
 };
-const SUMMARY = { module: 'schemas/backups/claim-backup.js', test: 'unit/cli/commands/backup/coverage' };
+const SUMMARY = { module: 'schemas/backups/claim-backup.js', test: 'unit/features/backups/client/coverage' };
 const OF_TRANSFER = { module: 'features/backups/controller/transfer-phases.js', test: 'simulation/backup-stories' };
 
 export const backupCommandMutations: readonly TestedMutation[] = [

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { parseSchedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
-import { parsePlan } from '../../../cli/commands/chaos/plan.js';
+import { parsePlan } from '../../../chaos/plan.js';
 import { parseNodeShapes } from '../../../server/node/shapes/node-shapes.js';
 import { builtInType } from '../../../schemas/encoding/body-type.js';
 import { decodeObject } from '../../../schemas/encoding/decode-object.js';

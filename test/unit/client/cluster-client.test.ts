@@ -14,7 +14,7 @@ import { kubeconfigEndpoint } from '../../../client/kubeconfig/kubeconfig-endpoi
 import { ApiRequests } from '../../../client/transport/api-requests.js';
 import type { RetryPolicy } from '../../../client/transport/retry-rules.js';
 import { setWarningOutput } from '../../../client/warnings.js';
-import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
+import { retryRequests } from '../../../client/retry-requests.js';
 import { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';

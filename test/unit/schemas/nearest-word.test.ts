@@ -1,6 +1,6 @@
 import test from 'ava';
 import { editDistance, nearestWord } from '../../../schemas/nearest-word.js';
-import { describeUnknownCommand } from '../../../cli/commands/completion/unknown-command.js';
+import { describeUnknownCommand } from '../../../cli/unknown-command.js';
 
 const commands = ['up', 'down', 'status', 'completion', 'host', 'gateway', 'explain-placement'];
 

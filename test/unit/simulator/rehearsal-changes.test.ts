@@ -1,12 +1,12 @@
 /** `rehearse apply` judges each changed field. */
 import test from 'ava';
-import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step.js';
-import { describeField, findChangedFields } from '../../../cli/commands/chaos/rehearse/apply/changed-fields.js';
-import { findCustomChanges } from '../../../cli/commands/chaos/rehearse/apply/custom-changes.js';
-import { judgeCustomUpdate } from '../../../cli/commands/chaos/rehearse/apply/field-rules.js';
-import { readOriginals } from '../../../cli/commands/chaos/rehearse/apply/read-originals.js';
-import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
-import { deleteStep } from '../../../cli/commands/chaos/rehearse/steps.js';
+import { applyStep } from '../../../chaos/rehearse/apply/apply-step.js';
+import { describeField, findChangedFields } from '../../../chaos/rehearse/apply/changed-fields.js';
+import { findCustomChanges } from '../../../chaos/rehearse/apply/custom-changes.js';
+import { judgeCustomUpdate } from '../../../chaos/rehearse/apply/field-rules.js';
+import { readOriginals } from '../../../chaos/rehearse/apply/read-originals.js';
+import { reportLines } from '../../../chaos/rehearse/report/text-report.js';
+import { deleteStep } from '../../../chaos/rehearse/steps.js';
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';

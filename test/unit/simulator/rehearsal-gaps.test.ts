@@ -1,10 +1,10 @@
 /** What a rehearsal cannot show is never safe, and what does not matter is not unknown. */
 import test from 'ava';
-import { htmlReport } from '../../../cli/commands/chaos/rehearse/report/html-report.js';
-import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step.js';
-import type { Source } from '../../../cli/commands/chaos/rehearse/source.js';
-import { deleteStep, nodeStep } from '../../../cli/commands/chaos/rehearse/steps.js';
-import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
+import { htmlReport } from '../../../chaos/rehearse/report/html-report.js';
+import { applyStep } from '../../../chaos/rehearse/apply/apply-step.js';
+import type { Source } from '../../../chaos/rehearse/source.js';
+import { deleteStep, nodeStep } from '../../../chaos/rehearse/steps.js';
+import { reportLines } from '../../../chaos/rehearse/report/text-report.js';
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';

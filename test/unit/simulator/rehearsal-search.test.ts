@@ -1,8 +1,8 @@
 /** `rehearse weakest` agrees with the other questions, and its advice is safe. */
 import test from 'ava';
-import { applyStep } from '../../../cli/commands/chaos/rehearse/apply/apply-step.js';
-import { reportLines } from '../../../cli/commands/chaos/rehearse/report/text-report.js';
-import { nodeStep } from '../../../cli/commands/chaos/rehearse/steps.js';
+import { applyStep } from '../../../chaos/rehearse/apply/apply-step.js';
+import { reportLines } from '../../../chaos/rehearse/report/text-report.js';
+import { nodeStep } from '../../../chaos/rehearse/steps.js';
 import type { Question } from '../../../simulator/rehearsal/model/cluster-copy.js';
 import { isOutage, type Report, type Weakness } from '../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../simulator/rehearsal/rehearsal-thread.js';

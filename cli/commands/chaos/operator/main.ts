@@ -2,11 +2,11 @@
 import { setMaxListeners } from 'node:events';
 import path from 'node:path';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
-import { exitWithParent } from '../../test-cluster/exit-with-parent.js';
-import { reportOf, reportText } from './report.js';
-import { readScenario, sampleScenario } from './scenario/read-scenario.js';
-import type { Scenario } from './scenario/scenario.js';
-import { sweep } from './sweep.js';
+import { exitWithParent } from '../../../../server/process/exit-with-parent.js';
+import { reportOf, reportText } from '../../../../chaos/operator/report.js';
+import { readScenario, sampleScenario } from '../../../../chaos/operator/scenario/read-scenario.js';
+import type { Scenario } from '../../../../chaos/operator/scenario/scenario.js';
+import { sweep } from '../../../../chaos/operator/sweep.js';
 
 interface OperatorOptions {
   readonly scenario?: string;

@@ -9,20 +9,20 @@ import { type ClusterCopy, type Question, OPTIONAL_TYPES } from '../../../../sim
 import { covers } from '../../../../simulator/rehearsal/model/doubts.js';
 import type { Report } from '../../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
-import { readManifests } from '../../k/manifests.js';
-import { applyStep } from './apply/apply-step.js';
-import { releaseOf } from './apply/helm-upgrade.js';
-import { readOriginals } from './apply/read-originals.js';
-import { readReleaseObjects } from './apply/read-releases.js';
-import { formatCopy, readCopy } from './copy-file.js';
-import { formatExperiment } from './experiment.js';
+import { readManifests } from '../../../../server/process/read-manifests.js';
+import { applyStep } from '../../../../chaos/rehearse/apply/apply-step.js';
+import { releaseOf } from '../../../../chaos/rehearse/apply/helm-upgrade.js';
+import { readOriginals } from '../../../../chaos/rehearse/apply/read-originals.js';
+import { readReleaseObjects } from '../../../../chaos/rehearse/apply/read-releases.js';
+import { formatCopy, readCopy } from '../../../../chaos/rehearse/copy-file.js';
+import { formatExperiment } from '../../../../chaos/rehearse/experiment.js';
 import { checkOutputs, resolve, write } from './output-files.js';
-import { htmlReport } from './report/html-report.js';
-import { reportLines } from './report/text-report.js';
-import { Sanitizer } from './sanitizer.js';
-import type { Source } from './source.js';
-import { deleteStep, nodeStep } from './steps.js';
-import { takeCopy } from './take-copy.js';
+import { htmlReport } from '../../../../chaos/rehearse/report/html-report.js';
+import { reportLines } from '../../../../chaos/rehearse/report/text-report.js';
+import { Sanitizer } from '../../../../chaos/rehearse/sanitizer.js';
+import type { Source } from '../../../../chaos/rehearse/source.js';
+import { deleteStep, nodeStep } from '../../../../chaos/rehearse/steps.js';
+import { takeCopy } from '../../../../chaos/rehearse/take-copy.js';
 
 export interface RehearseOptions extends ConnectOptions {
   readonly from?: string;

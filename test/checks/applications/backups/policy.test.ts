@@ -2,8 +2,8 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { ClusterSnapshot, openClusterRepository } from '../../../../cli/commands/backup/cluster-snapshot.js';
-import { readRecoveryFile } from '../../../../cli/commands/backup/recovery-file.js';
+import { ClusterSnapshot, openClusterRepository } from '../../../../features/backups/client/target/cluster-snapshot.js';
+import { readRecoveryFile } from '../../../../features/backups/client/target/recovery-file.js';
 import { requirePolicy, withOwnClient } from '../../../../features/backups/cluster/stored-policy.js';
 import { eventually } from '../../../harness/deadlines.js';
 import { skipIf } from '../../../harness/skip-if.js';

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import type { OperatorReport } from '../../../../cli/commands/chaos/operator/report.js';
+import type { OperatorReport } from '../../../../chaos/operator/report.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { program } from '../../../harness/cluster/run-rehearse.js';
 

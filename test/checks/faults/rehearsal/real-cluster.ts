@@ -1,7 +1,7 @@
 /** Performs a case on Kubernetes' own control plane, and stands in for its kubelets. It uses none of the simulator. */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ignoreCodes } from '../../../../cli/commands/backup/list-items.js';
+import { ignoreCodes } from '../../../../features/backups/client/cluster/list-items.js';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { pathOf } from '../../../../client/resource-types.js';
 import { kindOfObject } from '../../../../schemas/kind-registry.js';

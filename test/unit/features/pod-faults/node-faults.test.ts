@@ -1,9 +1,9 @@
 /** The command's and the node's bookkeeping of faults, connected directly, with a fake kernel. */
 import test from 'ava';
-import { actionText, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
-import { parseAction } from '../../../../cli/commands/chaos/parse-action.js';
-import { parsePlan } from '../../../../cli/commands/chaos/plan.js';
-import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
+import { actionText, type TimedPodFault } from '../../../../chaos/actions.js';
+import { parseAction } from '../../../../chaos/parse-action.js';
+import { parsePlan } from '../../../../chaos/plan.js';
+import { PodFaults } from '../../../../chaos/pod-faults.js';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
 import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';

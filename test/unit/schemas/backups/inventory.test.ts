@@ -3,7 +3,7 @@ import { hostPathUidOf, isHostPathRecord, recordNameOf } from '../../../../schem
 import { type InventorySource, takeInventory } from '../../../../schemas/backups/inventory.js';
 import { dns1123Subdomain } from '../../../../schemas/meta/names.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { anObject, mounting, ownedBy } from '../../cli/commands/backup/backed-up-objects.js';
+import { anObject, mounting, ownedBy } from '../../features/backups/client/backed-up-objects.js';
 
 const [INCLUDE, ACCEPT] = ['backup.troupe.dev/include', 'backup.troupe.dev/accept-gap'];
 const STATE = '/srv/shop/state';

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import test from 'ava';
-import { planHolds } from '../../../../cli/commands/backup/host-paths/plan-holds.js';
+import { planHolds } from '../../../../features/backups/client/host-paths/plan-holds.js';
 import { problemLines } from '../../../../cli/commands/problems/problems-view.js';
 import { groupFindings } from '../../../../features/problems/finder/group-findings.js';
 import { hostPathUidOf, normalizePath, recordNameOf } from '../../../../schemas/backups/host-paths.js';

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { runningClusters } from '../../../../server/lifecycle/running-clusters.js';
+import { runningClusters } from '../../../../server/process/running-clusters.js';
 import { runningCluster, writeRunFile } from '../../../../server/process/run-file.js';
 import { skipIf } from '../../../harness/skip-if.js';
 

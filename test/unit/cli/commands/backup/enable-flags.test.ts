@@ -7,8 +7,8 @@ import {
   applyTargetFlags,
   readRecoveryFile,
   writeRecoveryFile,
-} from '../../../../../cli/commands/backup/recovery-file.js';
-import { planCredentials } from '../../../../../cli/commands/backup/policy-plan.js';
+} from '../../../../../features/backups/client/target/recovery-file.js';
+import { planCredentials } from '../../../../../features/backups/client/cluster/policy-plan.js';
 import { nodesAtOnceOf } from '../../../../../schemas/backups/backup-policy.js';
 
 const credentials = {

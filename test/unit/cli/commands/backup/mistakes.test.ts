@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import test from 'ava';
 import { createPolicy } from '../../../../../cli/commands/backup/enable.js';
-import type { OpenTarget } from '../../../../../cli/commands/backup/open-target.js';
+import type { OpenTarget } from '../../../../../features/backups/client/target/open-target.js';
 import { checkFileName } from '../../../../../cli/commands/backup/save-file.js';
 import { verifyClaim } from '../../../../../cli/commands/backup/verify.js';
 import { type ClusterClient, ServerError } from '../../../../../client/cluster-client.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { traceLines } from '../../../../../cli/commands/network/network-view.js';
+import { traceLines } from '../../../../../cli/output/network-view.js';
 import { type Trace, traceConnection } from '../../../../../networking/trace/trace-connection.js';
 import type { TraceFacts } from '../../../../../networking/trace/trace-facts.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';

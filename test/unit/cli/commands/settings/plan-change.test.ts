@@ -1,6 +1,6 @@
 import test from 'ava';
 import { planChange } from '../../../../../cli/commands/settings/plan-change.js';
-import { NO_START } from '../../../../../cli/commands/up/kept-settings.js';
+import { NO_START } from '../../../../../cli/flags/up/kept-settings.js';
 
 const settings = { '--edge': ['off'], '--dns': ['external'], '--service-cidr': ['10.1.0.0/16'] };
 const record = { ...NO_START, flags: settings, typed: settings, settings };

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { findDoubts } from '../../../../../cli/commands/backup/cluster-snapshot.js';
+import { findDoubts } from '../../../../../features/backups/client/target/cluster-snapshot.js';
 import { accessTo } from '../../../../../features/backups/restic/repository-access.js';
 import type { ListedSnapshot, Restic } from '../../../../../features/backups/restic/restic.js';
 import {
