@@ -1,9 +1,9 @@
 /** Finds the faults that pods list in their status, from any client, and ends them. */
 import type { ClusterClient } from '../client/cluster-client.js';
+import { listPaged } from '../client/list-all.js';
 import { type ActivePodFault, activePodFaults } from '../schemas/chaos/active-pod-faults.js';
 import { POD_FAULTS_PATH } from '../schemas/chaos/pod-faults-api.js';
 import type { Pod } from '../schemas/meta/object.js';
-import { listPaged } from '../cli/cluster/own-cluster.js';
 
 export interface ListedFault extends ActivePodFault {
   readonly pod: Pod;

@@ -5,6 +5,7 @@ import { addToList } from '../server/flags/list-flag.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addAddon } from './commands/addon/addon-command.js';
 import { addBackup } from './commands/backup/backup-command.js';
+import { addFleet } from './commands/fleet-commands.js';
 import { addRestore } from './commands/restore/restore-command.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addCluster } from './commands/cluster/cluster-command.js';
@@ -13,7 +14,7 @@ import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
 import { addExtension } from './commands/extension/extension-command.js';
 import { addFederation } from './commands/federation/federation-command.js';
-import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
+import { addCerts } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
 import { addHelm } from './commands/helm/helm-command.js';
 import { addImage } from './commands/image/image-command.js';
@@ -126,7 +127,10 @@ function addAboutTroupe(program: Command): void {
     .description('Print a shell completion script')
     .addArgument(new Argument('<shell>', 'Shell to generate the script for').choices(['bash', 'zsh', 'fish']))
     .addHelpText('after', '\nExamples:\n  source <(troupe completion bash)\n  troupe completion fish | source\n')
-    .action(async (shell) => (await import('./commands/completion/main.js')).printCompletion(shell, program));
+    .action(async (shell) => {
+      const client = (await import('./commands/k/main.js')).createClientCommand(() => {});
+      (await import('./commands/completion/main.js')).printCompletion(shell, program, client);
+    });
   program
     .command('version')
     .description('Print the versions of Troupe, the Kubernetes API and Node.js')

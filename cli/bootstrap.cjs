@@ -20,6 +20,7 @@ const bundled = [
   'actors',
   'admission',
   'bus',
+  'chaos',
   'cli',
   'client',
   'compose',

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 
 type Definition = (program: Command) => unknown;
 
-const fleet = async (): Promise<Definition> => (await import('./commands/fleet/fleet-commands.js')).addFleet;
+const fleet = async (): Promise<Definition> => (await import('./commands/fleet-commands.js')).addFleet;
 const roles = async (): Promise<Definition> => (await import('./commands/process-commands.js')).addRoles;
 
 /** The commands that run often or for long. The others are found among all definitions, in all-commands.ts. */

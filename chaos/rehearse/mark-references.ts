@@ -1,7 +1,7 @@
 /** Adds to a copy what follows from data that it does not keep: the keys of ConfigMaps, and manual endpoints. */
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { pathOf } from '../../client/resource-types.js';
-import type { IEndpoint } from '../../../../schemas/api/discovery-v1.js';
+import type { IEndpoint } from '../../schemas/api/discovery-v1.js';
 import { kindByType } from '../../schemas/kind-registry.js';
 import { keyOf, keyOfObject, type KubeObject, type Pod, type Service } from '../../schemas/meta/object.js';
 import { hasFinished } from '../../schemas/workloads/drain-rules.js';

@@ -1,12 +1,11 @@
 /** Reads the nodes' trash. */
 import type { ClusterClient, ConnectOptions } from '../../client/cluster-client.js';
+import { describeState } from '../../features/backups/client/cluster/describe-deleted.js';
 import {
   DELETED_VOLUMES_PATH,
   type DeletedVolume,
   type DeletedVolumeList,
 } from '../../schemas/messages/deleted-volumes.js';
-import { describeDeletion } from '../../schemas/kinds/storage/deletion-reasons.js';
-import { formatBytes } from '../../schemas/text/format-bytes.js';
 import { followUpLine } from '../../server/process/command-line.js';
 import { explainOldServer } from '../../client/old-server.js';
 import { stderr } from '../../server/process/terminal.js';
@@ -14,13 +13,6 @@ import { stderr } from '../../server/process/terminal.js';
 export interface DeletedClaimOptions extends ConnectOptions {
   readonly volume?: string;
   readonly node?: string;
-}
-
-/** Tells a volume from its namesakes. */
-export function describeState(item: DeletedVolume): string {
-  const size = item.used ? formatBytes(item.used.bytes) : 'size unknown';
-  if (item.isUnknown) return `unknown to the control plane, ${size}`;
-  return `deleted ${item.deletedAt}, ${size}, reason: ${describeDeletion(item) ?? 'unknown'}`;
 }
 
 /** The parameters that select the volume in a POST or DELETE. */

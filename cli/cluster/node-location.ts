@@ -11,7 +11,7 @@ import { describeRuntime } from '../../server/flags/runtime-name.js';
 import { commandLine, dataFlag } from '../../server/process/command-line.js';
 import type { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
-import type { UpOptions } from '../commands/up/up.js';
+import type { UpOptions } from '../flags/up/up-options.js';
 
 type Switch = UpOptions['nodeContainer'];
 

@@ -1,5 +1,4 @@
-/** Finds the cluster whose control plane is on this machine, and lists its objects. */
-import type { ClusterClient } from '../../client/cluster-client.js';
+/** Finds the cluster whose control plane is on this machine. */
 import { type FoundCluster, findCluster, type Place } from '../../client/find-cluster.js';
 import {
   hasEmbeddedStore,
@@ -9,7 +8,6 @@ import {
 } from '../../features/backups/cluster/local-cluster.js';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { describeWrongRole, FLEET_FILE, localControlPlaneNode } from '../../schemas/fleet/machines.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
 import { dataFlag } from '../../server/process/command-line.js';
 import { describeCluster, withRunningClusters } from './describe-clusters.js';
 import { assertNotDistributed, requireLocal } from './require-cluster.js';
@@ -18,9 +16,6 @@ export interface OwnClusterOptions {
   readonly fleet: string;
   readonly data?: string | undefined;
 }
-
-/** Even if each object has the maximum size, a page fits in memory. */
-const PAGE_ITEMS = '100';
 
 /** The commands that need a cluster's store look here first. */
 export const STORE_PLACES: readonly Place[] = ['fleet', 'workingDirectory'];
@@ -61,21 +56,3 @@ export function assertSavesCluster(cluster: LocalCluster): void {
 /** The flags with which another of these commands selects the cluster. */
 export const ownClusterFlags = ({ data, fleet }: LocalCluster): string[] =>
   fleet === undefined ? dataFlag(data) : fleet === FLEET_FILE ? [] : ['--fleet', fleet];
-
-export async function* listPaged<T = KubeObject>(client: ClusterClient, where: string): AsyncGenerator<T> {
-  let next: string | undefined;
-  do {
-    const page = await client.get<{ items: T[]; metadata: { continue?: string } }>(where, {
-      limit: PAGE_ITEMS,
-      continue: next,
-    });
-    yield* page.items;
-    next = page.metadata.continue;
-  } while (next);
-}
-
-export async function listAll<T = KubeObject>(client: ClusterClient, where: string): Promise<T[]> {
-  const items: T[] = [];
-  for await (const item of listPaged<T>(client, where)) items.push(item);
-  return items;
-}

@@ -16,7 +16,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const upperLayers = ['sdk', 'client', 'compose', 'features', 'migrations', 'server', 'fleet', 'cli'];
+const upperLayers = ['sdk', 'client', 'compose', 'features', 'migrations', 'server', 'fleet', 'chaos', 'cli'];
 const product = [...foundation, ...components, ...upperLayers];
 const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 
@@ -34,7 +34,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   migrations: foundation,
   server: [...foundation, ...components, 'client', 'migrations'],
   fleet: [...foundation, ...components, 'client', 'migrations', 'server'],
-  simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
+  simulator: product.filter((name) => !['fleet', 'chaos', 'cli'].includes(name)),
+  chaos: [...foundation, ...components, 'client', 'server', 'simulator'],
   cli: [...product, 'simulator'],
   tools: product,
   test: [...product, 'simulator', 'tools'],
@@ -45,6 +46,12 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
 export const SERVER_LIBRARIES = /^server\/(process|dependencies|flags)\//;
 const FEATURE_LIST = 'server/features.ts';
 const FEATURE_INTERFACE = 'features/feature.js';
+
+/** The files that only list commands, and choose one. No other file imports a command, or one of these. */
+const COMMAND_LISTS =
+  /^cli\/(main|run-command|create-program|all-commands|command-definitions|commands\/[^/]+)\.[jt]s$/;
+/** The part of a feature that runs in commands. No server loads it. */
+const FEATURE_CLIENT = /^features\/[^/]+\/client\//;
 
 /** Directories in actors/ that must not import each other. */
 const strangers = ['controllers', 'scheduler', 'resources', 'node-links'];
@@ -84,10 +91,25 @@ export function brokenArrows(file: SourceFile): string[] {
   const from = servedPathOf(file.name);
   return importsOf(file.text).flatMap((target) => {
     const why = target.startsWith('.')
-      ? whyNotOurs(from, servedPathOf(path.posix.join(path.posix.dirname(file.name), target)))
+      ? whyNotImported(from, servedPathOf(path.posix.join(path.posix.dirname(file.name), target)))
       : whyNotPackage(from, target);
     return why ? [`${file.name} imports ${target}: ${why}`] : [];
   });
+}
+
+const whyNotImported = (from: string, target: string): string | undefined =>
+  whyNotOurs(from, target) ?? whyNotCommandCode(from, target);
+
+/** A command is a directory directly below cli/commands/. */
+const commandOf = (name: string): string | undefined => /^cli\/commands\/([^/]+)\//.exec(name)?.[1];
+
+function whyNotCommandCode(from: string, target: string): string | undefined {
+  if (/^(test|bench|tools)\//.test(from) || COMMAND_LISTS.test(from)) return undefined;
+  if (COMMAND_LISTS.test(target)) return 'it lists commands';
+  const command = commandOf(target);
+  if (command !== undefined && command !== commandOf(from)) return `it belongs to the command ${command}`;
+  const isCommandCode = from.startsWith('cli/') || FEATURE_CLIENT.test(from);
+  return FEATURE_CLIENT.test(target) && !isCommandCode ? 'only commands may load it' : undefined;
 }
 
 function whyNotOurs(from: string, target: string): string | undefined {

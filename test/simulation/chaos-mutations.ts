@@ -17,9 +17,8 @@ const gap = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator
 const change = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-changes');
 const search = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-search');
 const manifest = (file: string) =>
-  mutatorOf('rehearsal', `cli/commands/chaos/rehearse/apply/${file}.js`, 'unit/simulator/rehearsal-changes');
-const operator = (file: string) =>
-  mutatorOf('operator', `cli/commands/chaos/operator/${file}.js`, 'unit/chaos/operator/judging');
+  mutatorOf('rehearsal', `chaos/rehearse/apply/${file}.js`, 'unit/simulator/rehearsal-changes');
+const operator = (file: string) => mutatorOf('operator', `chaos/operator/${file}.js`, 'unit/chaos/operator/judging');
 
 export const chaosMutations = [
   fault('it strikes another pod', 'one.uid === uid &&', 'true ||'),

@@ -113,9 +113,10 @@ test('forbidden imports, restricted packages and uses that bypass the ports are 
   t.deepEqual(unportedUses(file('runtime/process/clock.ts', 'setTimeout(f)')), []);
 });
 
+const mayImport = (name: string, target: string): boolean =>
+  brokenArrows({ name, text: `import './${path.posix.relative(path.posix.dirname(name), target)}';` }).length === 0;
+
 test('a feature may be imported by the list and by commands, but not by the core or another feature', (t) => {
-  const mayImport = (name: string, target: string): boolean =>
-    brokenArrows({ name, text: `import './${path.posix.relative(path.posix.dirname(name), target)}';` }).length === 0;
   const allowed = ['server/features.ts', 'cli/a.ts', 'features/helm/b/a.ts'];
   const refused = ['gateway/a.ts', 'server/wiring/a.ts', 'fleet/a.ts', 'features/logs/a.ts', 'features/feature.ts'];
   t.deepEqual(
@@ -127,9 +128,27 @@ test('a feature may be imported by the list and by commands, but not by the core
   t.false(mayImport('server/process/a.ts', 'server/features.js'));
 });
 
+test('a command is imported only by its own files, and by those that list commands', (t) => {
+  const allowed = ['cli/commands/up/a/a.ts', 'cli/commands/process-commands.ts', 'cli/all-commands.ts', 'test/a.ts'];
+  const refused = ['cli/commands/down/a.ts', 'cli/commands/upgrade/a.ts', 'cli/flags/a.ts', 'cli/a.ts', 'chaos/a.ts'];
+  t.deepEqual(
+    [...allowed, ...refused].filter((name) => mayImport(name, 'cli/commands/up/x.js')),
+    allowed,
+  );
+  t.false(mayImport('cli/commands/down/a.ts', 'cli/commands/process-commands.js'));
+  t.false(mayImport('cli/commands/down/a.ts', 'cli/all-commands.js'));
+});
+
+test('no server loads the chaos engine, or the part of a feature that runs in commands', (t) => {
+  const importers = ['cli/commands/backup/a.ts', 'features/backups/node/a.ts', 'server/features.ts', 'fleet/a.ts'];
+  for (const target of ['features/backups/client/x.js', 'chaos/x.js'])
+    t.deepEqual(
+      importers.filter((name) => mayImport(name, target)),
+      ['cli/commands/backup/a.ts'],
+    );
+});
+
 test('a reader of old data may import, and be imported by, the same directories as the one that it serves', (t) => {
-  const mayImport = (name: string, target: string): boolean =>
-    brokenArrows({ name, text: `import './${path.posix.relative(path.posix.dirname(name), target)}';` }).length === 0;
   t.true(mayImport('schemas/a.ts', 'migrations/readers/schemas/x.js'));
   t.true(mayImport('migrations/readers/fleet/a.ts', 'server/x.js'));
   t.false(mayImport('schemas/a.ts', 'migrations/readers/fleet/x.js'));

@@ -9,7 +9,7 @@ const DIRECT = /process\.std(?:out|err)\b|\bconsole\.\w+\(|Sync\([12],|'node:pro
 /** How often each file uses the streams directly. */
 const ALLOWED: Readonly<Record<string, number>> = {
   // A container's bytes, unchanged as in kubectl.
-  'cli/commands/k/exec.ts': 3,
+  'cli/cluster/exec-in-pod.ts': 3,
   'cli/commands/k/logs.ts': 1,
   // The user's own file, and the output of the user's own code.
   'cli/commands/backup/dump.ts': 1,

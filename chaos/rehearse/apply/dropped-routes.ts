@@ -1,5 +1,5 @@
 /** Lists the hosts and paths that a changed Ingress no longer serves. Pure. */
-import type { IIngressSpec } from '../../../../../schemas/api/networking-v1.js';
+import type { IIngressSpec } from '../../../schemas/api/networking-v1.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 function routesOf(object: KubeObject | undefined): string[] {

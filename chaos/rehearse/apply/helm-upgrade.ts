@@ -1,6 +1,6 @@
 /** Finds what an upgrade with Helm would do or refuse, and `kubectl apply` would not. Pure. */
 import type { ApiObject } from '../../../client/session.js';
-import type { IIngressSpec } from '../../../../../schemas/api/networking-v1.js';
+import type { IIngressSpec } from '../../../schemas/api/networking-v1.js';
 import { changesBetween } from '../../../schemas/apply/changes.js';
 import { intersection, isEmpty } from '../../../schemas/apply/field-set.js';
 import { valuesOf } from '../../../schemas/apply/kind-fields.js';

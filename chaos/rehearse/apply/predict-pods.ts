@@ -1,5 +1,5 @@
 /** Predicts from a whole pod template, and the one that runs now, whether its pods start and where they listen. Pure. */
-import type { IProbe } from '../../../../../schemas/api/core-v1.js';
+import type { IProbe } from '../../../schemas/api/core-v1.js';
 import { validateImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 import { SAFE_SYSCTLS } from '../../../schemas/kinds/pod/safe-sysctls.js';
 import { sysctlName } from '../../../schemas/kinds/pod/sysctl-name.js';

@@ -1,6 +1,6 @@
 /** Reads the HelmChart of an add-on, and waits for it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { ClusterClient } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { HELM_CHART_TYPE, HELM_GROUP, type HelmChart } from '../../../schemas/helm/helm-chart.js';
 import { followUpLine } from '../../../server/process/command-line.js';
@@ -19,15 +19,6 @@ export const pathsOf = ({ name }: Addon) =>
     `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/troupe:helm:${ADDON_NAMESPACE}:${name}`,
     `/apis/${HELM_GROUP}/v1/namespaces/${ADDON_NAMESPACE}/helmcharts/${name}`,
   ] as const;
-
-export async function withClient<T>(options: ConnectOptions, work: (client: ClusterClient) => Promise<T>): Promise<T> {
-  const client = await ClusterClient.connect(options);
-  try {
-    return await work(client);
-  } finally {
-    client.close();
-  }
-}
 
 /** Looks for the CRD first, because any request to its group would install it. */
 export async function readChart(client: ClusterClient, addon: Addon): Promise<HelmChart | undefined> {

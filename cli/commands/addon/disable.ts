@@ -2,8 +2,9 @@
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import type { ApiObject } from '../../../client/session.js';
+import { withClient } from '../../../client/with-client.js';
 import { isAddon, stateOf } from './addon-chart.js';
-import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';
+import { pathsOf, readChart, waitForAddon } from './addon-client.js';
 import { type Addon, findAddon } from './catalogue.js';
 import { stdout } from '../../../server/process/terminal.js';
 

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
+import { withClient } from '../../../client/with-client.js';
 import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 import { mergeValues } from '../../../features/manifests/chart-values.js';
@@ -10,7 +11,7 @@ import { followUpLine } from '../../../server/process/command-line.js';
 import { DEFAULT_ISSUER } from '../../../schemas/domains/issuance.js';
 import { type AcmeSettings, acmeIssuer, applyIssuer, CERT_MANAGER, readIssuer } from './acme-issuer.js';
 import { addonObjects, pinOf, stateOf } from './addon-chart.js';
-import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';
+import { pathsOf, readChart, waitForAddon } from './addon-client.js';
 import { type Addon, findAddon } from './catalogue.js';
 import { stdout } from '../../../server/process/terminal.js';
 

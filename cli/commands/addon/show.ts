@@ -1,9 +1,10 @@
 /** `troupe addon list` and `status`. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { withClient } from '../../../client/with-client.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../../server/process/table.js';
 import { type AddonState, stateOf } from './addon-chart.js';
-import { readChart, withClient } from './addon-client.js';
+import { readChart } from './addon-client.js';
 import { type Addon, catalogue, findAddon } from './catalogue.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 

@@ -4,8 +4,9 @@ import { collectValues } from '../../../server/flags/access-flags.js';
 import { addToList } from '../../../server/flags/list-flag.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
+import { parseSnapshotId, withCredentialFlags } from '../../flags/backup-flags.js';
 import { withFleetFlag } from '../../flags/shared-flags.js';
-import { addClaimCommands, parseSnapshotId } from './claim-commands.js';
+import { addClaimCommands } from './claim-commands.js';
 import type { OwnClusterOptions } from '../../cluster/own-cluster.js';
 import { Progress } from '../../../server/process/progress.js';
 
@@ -15,14 +16,6 @@ const withOwnCluster = (command: Command): Command =>
     "Data directory of `troupe up` (default: this machine's fleet, or else ./.troupe)",
     parseDirectory,
   );
-
-/** Adds the flags of `TargetFlags`, except for the target. */
-export const withCredentialFlags = (command: Command): Command =>
-  command
-    .option('--env-file <file>', 'For S3: a file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY')
-    .option('--ca-file <file>', "For S3: the CA certificate of the target's server")
-    .option('--ssh-key <file>', 'For SFTP: a private key without a passphrase')
-    .option('--ssh-known-hosts <file>', "For SFTP: the server's host keys, as ssh-keyscan prints them");
 
 export function addBackup(program: Command): void {
   const backup = program
@@ -43,7 +36,7 @@ export function addBackup(program: Command): void {
     );
   addSave(backup);
   addPolicyCommands(backup);
-  addClaimCommands(backup, withCredentialFlags);
+  addClaimCommands(backup);
   backup
     .command('fetch-restic')
     .description('Download restic to this machine, and verify its checksum')
@@ -108,9 +101,7 @@ function addPolicyCommands(backup: Command): void {
     .action(async (target, options) => (await import('./enable.js')).enable({ ...options, target }));
   withOwnCluster(backup.command('suspend'))
     .description('Stop all writes to the target')
-    .action(async (options) =>
-      (await import('../../../features/backups/client/cluster/policy-writes.js')).suspend(options),
-    );
+    .action(async (options) => (await import('./stop-backups.js')).suspend(options));
   withOwnCluster(backup.command('resume'))
     .description('Resume backups; a restored cluster takes over the target from its original')
     .option('--take-over', 'Take the target back from another copy of this cluster, whose backups then stop')
@@ -128,7 +119,5 @@ function addPolicyCommands(backup: Command): void {
     );
   withOwnCluster(backup.command('disable'))
     .description('Remove the schedule and its settings; deletes no backups')
-    .action(async (options) =>
-      (await import('../../../features/backups/client/cluster/policy-writes.js')).disable(options),
-    );
+    .action(async (options) => (await import('./stop-backups.js')).disable(options));
 }

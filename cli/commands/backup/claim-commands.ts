@@ -1,43 +1,11 @@
 /** Defines `troupe backup now`, `list`, `verify` and `dump`, which work from any machine. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import { type ClusterFlags, findCluster, type Place } from '../../../client/find-cluster.js';
-import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { VOLUME_PLACES, withCluster } from '../../flags/cluster-flags.js';
-import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
+import { atOption, snapshotOption, withCredentialFlags } from '../../flags/backup-flags.js';
+import { withClusterOrFleet } from '../../flags/cluster-or-fleet.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
 
-export const atOption = (): Option =>
-  new Option(
-    '--at <time>',
-    'Use the newest backup that is not after this time, such as 2027-01-31T12:00:00Z',
-  ).argParser((text) => {
-    if (Number.isNaN(parseTime(text))) throw new InvalidArgumentError('Must be a time such as 2027-01-31T12:00:00Z.');
-    return formatTime(parseTime(text));
-  });
-
-export function parseSnapshotId(text: string): string {
-  if (/^[0-9a-f]{8,64}$/.test(text)) return text;
-  throw new InvalidArgumentError('A snapshot ID has at least 8 hexadecimal digits, as `troupe backup list` shows it.');
-}
-
-export const snapshotOption = (description: string, flag = '--snapshot'): Option =>
-  new Option(`${flag} <id>`, description).argParser(parseSnapshotId).conflicts('at');
-
-/** The value of `--kubeconfig` with which a connection goes to the fleet, if that is found in the first places. */
-export function chooseKubeconfig(flags: ClusterFlags, first: readonly Place[]): string | undefined {
-  const found = findCluster(flags, first);
-  return found?.fleet === undefined || found.place === 'KUBECONFIG' ? flags.kubeconfig : found.kubeconfigs[0];
-}
-
-export const withClusterOrFleet = (command: Command, first = VOLUME_PLACES): Command =>
-  withCluster(
-    withFleetFlag(command).hook(
-      'preAction',
-      () => void command.setOptionValue('kubeconfig', chooseKubeconfig(command.opts(), first)),
-    ),
-  );
-
-export function addClaimCommands(backup: Command, withCredentialFlags: (command: Command) => Command): void {
+export function addClaimCommands(backup: Command): void {
   const withTarget = (command: Command): Command =>
     withCredentialFlags(withClusterOrFleet(command))
       .option('--recovery-file <file>', 'Take the key from this file, and use no cluster')

@@ -1,10 +1,10 @@
 /** `troupe backup dump`. */
+import { withClient } from '../../../client/with-client.js';
 import { summarizeBackup } from '../../../schemas/backups/claim-backup.js';
 import { findById } from '../../../schemas/backups/snapshot-order.js';
 import { findSnapshot, preferDumps, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { stderr } from '../../../server/process/terminal.js';
-import { withClient } from '../addon/addon-client.js';
 import {
   backupsOfNamespace,
   type OpenTarget,

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
+import { listAll } from '../../../client/list-all.js';
 import { ensureInstallation, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import {
   assertSameTarget,
@@ -35,7 +36,6 @@ import { enterTarget, prepareDeparture } from '../../../features/backups/client/
 import { openClusterRepository } from '../../../features/backups/client/target/cluster-snapshot.js';
 import {
   assertSavesCluster,
-  listAll,
   type OwnClusterOptions,
   ownClusterFlags,
   requireOwnCluster,

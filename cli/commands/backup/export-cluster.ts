@@ -8,6 +8,7 @@ import { scanDirectory } from '../../../features/manifests/scan-directory.js';
 import { backup } from '../../../fleet/backup/backup.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { ensureDirectory } from '../../../runtime/process/make-directory.js';
+import { features } from '../../../server/features.js';
 import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { exportNamespaces } from '../../../features/backups/client/cluster/export-namespaces.js';
@@ -27,7 +28,7 @@ export async function exportCluster(options: OwnClusterOptions): Promise<void> {
     mkdirSync(path.join(directory, LAYOUT.namespaces), { recursive: true });
     await backup(path.join(directory, LAYOUT.backup), copyCluster(cluster), () => {});
     await copyManifests(path.join(cluster.data, MANIFESTS_DIRECTORY), path.join(directory, MANIFESTS_DIRECTORY));
-    const index = await withOwnClient(cluster, (client) => exportNamespaces(client, directory));
+    const index = await withOwnClient(cluster, (client) => exportNamespaces(client, directory, features));
     writeFileSync(path.join(directory, LAYOUT.index), JSON.stringify(index));
   } catch (error) {
     process.stdin.destroy();

@@ -1,5 +1,5 @@
 /** `troupe backup list`. */
-import { withClient } from '../addon/addon-client.js';
+import { withClient } from '../../../client/with-client.js';
 import { listClaims } from './list.js';
 import { type ListOptions, listSnapshots } from '../../../features/backups/client/target/list-snapshots.js';
 import { listTarget } from './list-target.js';

@@ -1,10 +1,10 @@
 /** `troupe backup now`. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { withClient } from '../../../client/with-client.js';
 import type { Backup } from '../../../schemas/backups/backup.js';
 import { BACKUP_NAMESPACE } from '../../../schemas/backups/backup-policy.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { withClient } from '../addon/addon-client.js';
 import { describeGaps } from '../../../features/backups/client/cluster/describe-gaps.js';
 import { createRequest, followRequest } from '../../../features/backups/client/cluster/follow-request.js';
 import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';

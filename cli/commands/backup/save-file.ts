@@ -3,31 +3,20 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { hasSharedStore, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import { backup, type CopyCluster, copyFleet } from '../../../fleet/backup/backup.js';
-import { embedFiles } from '../../../fleet/settings/setting-files.js';
-import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
-import type { SettingFlags, SettingValues } from '../../../schemas/fleet/settings.js';
 import { nearestWord } from '../../../schemas/nearest-word.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
-import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { networkFile } from '../../../server/node/machine-network.js';
 import { machineFiles } from '../../../server/node/persisted-machine.js';
 import { displayPath } from '../../../server/process/command-line.js';
-import { readLastStart } from '../../../server/process/last-start.js';
 import { Progress } from '../../../server/process/progress.js';
 import { isInteractive } from '../../../server/process/prompt.js';
 import { visibleCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { troupeVersion } from '../../../server/process/version.js';
-import { parseFlagValues, pickFlags } from '../../flags/up/flag-values.js';
 import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
-
-/** These apply to one start only, or are in machine.json. */
-const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|nodes|node-shapes)$/;
-
-/** The restored cluster has an embedded store and bus. */
-const OF_SHARED_STORE = /^--(store|store-ca-file|bus|allow-chaos)$/;
+import { readStartFlags, parseLastStart } from '../../flags/up/start-flags-of-backup.js';
 
 /** The commands that other backup tools have. */
 const GUESSED = ['create', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
@@ -78,20 +67,4 @@ async function copyFromRedis(data: string, clusterId: string, file: string): Pro
   const [store, storeCaFile, cluster] = ['--store', '--store-ca-file', '--cluster'].map((flag) => flags[flag]?.at(-1));
   const options = { fleet: '', store: store!, ...(storeCaFile && { storeCaFile }), ...(cluster && { cluster }) };
   await (await import('../../../fleet/backup/copy-shared-store.js')).copySharedStore(options, clusterId, file);
-}
-
-/** Embeds the files that the flags name, as a fleet's settings do. Throws if one is unreadable. */
-export function readStartFlags(data: string): SettingValues | undefined {
-  const given = parseLastStart(data);
-  if (!given) return undefined;
-  const saved = Object.entries(given).filter(([flag]) => !OF_SHARED_STORE.test(flag));
-  const embedded = embedFiles(Object.fromEntries(saved.filter(([flag]) => settingCatalog().has(flag))));
-  // The cluster may have got this by a question or by default.
-  const container = readContainerRecord(data) && { '--node-container': ['on'] };
-  return { flags: { ...Object.fromEntries(saved), ...container, ...embedded.flags }, files: embedded.files };
-}
-
-function parseLastStart(data: string): SettingFlags | undefined {
-  const last = readLastStart(data);
-  return last && pickFlags(parseFlagValues(last.args, last.cwd), (flag) => !UNSAVED.test(flag));
 }

@@ -1,6 +1,5 @@
 /** `troupe completion SHELL`: prints a static script, so that completing a word never starts Troupe. */
 import type { Command } from 'commander';
-import { createClientCommand } from '../k/main.js';
 import { bashScript } from './bash-script.js';
 import { type CompletionContext, completionContextsOf } from './command-words.js';
 import { fishScript } from './fish-script.js';
@@ -13,20 +12,13 @@ const scripts: Readonly<Record<string, (contexts: readonly CompletionContext[]) 
   fish: fishScript,
 };
 
-export function printCompletion(shell: string, program: Command): void {
-  stdout.write(scripts[shell]!(allCompletionContexts(program)));
+export function printCompletion(shell: string, program: Command, client: Command): void {
+  stdout.write(scripts[shell]!(allCompletionContexts(program, client)));
 }
 
-/**
- * `troupe k` parses its own command line, so its subcommands are missing from the main definition and are added here.
- */
-export function allCompletionContexts(program: Command): CompletionContext[] {
-  const clientContexts = ['k', 'kubectl'].flatMap((name) =>
-    completionContextsOf(
-      createClientCommand(() => {}),
-      name,
-    ),
-  );
+/** `troupe k` parses its own command line, so its subcommands are missing from `program`, and come from `client`. */
+export function allCompletionContexts(program: Command, client: Command): CompletionContext[] {
+  const clientContexts = ['k', 'kubectl'].flatMap((name) => completionContextsOf(client, name));
   const others = completionContextsOf(program).filter(({ commands }) => commands !== 'k' && commands !== 'kubectl');
   return [...others, ...clientContexts];
 }

@@ -1,7 +1,7 @@
 /** Defines `troupe edge`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { withKubeconfigFlags, asDefaultSubcommand } from '../network/network-command.js';
+import { withKubeconfigFlags, asDefaultSubcommand } from '../../flags/inspection-flags.js';
 
 export function addIngressProxy(program: Command): void {
   const command = program

@@ -5,10 +5,10 @@ import { text } from 'node:stream/consumers';
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { withClient } from '../network/main.js';
 import { stepLines } from '../../output/network-view.js';
 import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
 import { readerOf } from '../../../client/trace-reader.js';
+import { printAnswer } from '../../output/print-answer.js';
 import { formatProxyStatus } from './status-view.js';
 import { traceUrl } from '../../../networking/trace/trace-url.js';
 
@@ -22,7 +22,7 @@ const NOT_RUNNING =
 
 /** Throws a one-line Error that includes the fix. */
 export async function showIngressProxy(options: IngressProxyOptions): Promise<void> {
-  await withClient(options, async (client) => {
+  await printAnswer(options, async (client) => {
     const status = await fetchProxyStatus(client, options.node);
     return { status, lines: formatProxyStatus(status, Date.now()) };
   });
@@ -31,7 +31,7 @@ export async function showIngressProxy(options: IngressProxyOptions): Promise<vo
 /** Prints the proxy's access log. */
 export async function showIngressLog(options: IngressProxyOptions & { readonly tail: string }): Promise<void> {
   if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail must be a number of lines, not ${options.tail}`);
-  await withClient(options, async (client) => {
+  await printAnswer(options, async (client) => {
     const lines = await queryNodes(client, options.node, async (path) =>
       text(await client.open('GET', `${path}/proxy/edge/requests`, { query: { tailLines: options.tail } })),
     );
@@ -47,7 +47,7 @@ export async function traceIngressUrl(
 ): Promise<void> {
   const url = URL.parse(/^https?:\/\//.test(urlText) ? urlText : `http://${urlText}`);
   if (!url) throw new Error(`${urlText} is not a valid URL, such as http://web.example/api`);
-  await withClient(options, async (client) => {
+  await printAnswer(options, async (client) => {
     const trace = traceUrl(await fetchProxyStatus(client, options.node), url, options.request.toUpperCase());
     if (trace.steps.some(({ remedy }) => remedy)) process.exitCode = 1;
     return { status: trace, lines: [...trace.steps.flatMap(stepLines), trace.outcome] };

@@ -1,6 +1,7 @@
 /** The cluster that the extension commands work on, and an extension's objects in it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { endpointOf } from '../../../client/endpoint-of.js';
 import type { ApiEndpoint } from '../../../client/transport/api-endpoint.js';
 import { ApiRequests } from '../../../client/transport/api-requests.js';
 import { listCollection } from '../../../client/transport/follow-collection.js';
@@ -19,7 +20,6 @@ import {
 } from '../../../sdk/manifests/names.js';
 import { collectionPath, hasCode, ObjectApi } from '../../../sdk/runner/object-api.js';
 import { followUpLine } from '../../../server/process/command-line.js';
-import { endpointOf } from '../federation/open-cluster.js';
 
 const MANAGER = 'troupe-extension';
 const POLL_MS = 250;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
-import { timeoutOption } from '../addon/addon-command.js';
+import { timeoutOption } from '../../flags/timeout-flag.js';
 import { addTest } from './test-command.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 

@@ -13,7 +13,7 @@ import { readPersistedMachine } from '../../../server/node/persisted-machine.js'
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import type { Progress } from '../../../server/process/progress.js';
-import { findNodeDirectory } from '../image/import.js';
+import { findNodeDirectory } from '../../cluster/find-node-directory.js';
 
 /** No registry has this domain, so nothing else can be pulled under this name. */
 const LOCAL_IMAGE = `troupe.invalid/extension-node:${process.versions.node}`;

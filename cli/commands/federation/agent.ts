@@ -1,12 +1,12 @@
 /** `troupe federation agent`: runs a member's agent as a process of its own, which keeps no state outside the member. */
 import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { endpointOf } from '../../../client/endpoint-of.js';
 import { runAgent } from '../../../features/federation/member-agent/transport/run-agent.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { processPorts } from '../../../server/process/process-ports.js';
 import { Progress } from '../../../server/process/progress.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
-import { endpointOf } from './open-cluster.js';
 import { stderr } from '../../../server/process/terminal.js';
 
 const KEEP_ALIVE_MS = 3_600_000;

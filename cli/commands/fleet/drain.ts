@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isEphemeral } from '../../../actors/controllers/storage/claim-note.js';
 import type { ClusterClient } from '../../../client/cluster-client.js';
+import { moveClaim } from '../../../features/backups/client/volumes/move-claim.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
 import { type DrainOptions, drainMachine } from '../../../fleet/maintenance/drain-machine.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
@@ -17,7 +18,6 @@ import { stderr } from '../../../server/process/terminal.js';
 import { activeTransfers, followTransfer } from '../../../features/backups/client/cluster/follow-request.js';
 import { ignoreCodes, listItems } from '../../../features/backups/client/cluster/list-items.js';
 import { type ClaimGroup, groupByPods, NodeChooser } from '../../../features/backups/client/cluster/node-chooser.js';
-import { moveClaim } from '../volume/transfer.js';
 import { readLocalClaims } from '../../../fleet/maintenance/local-claims.js';
 
 const BUDGET_POLL_MS = 5_000;
@@ -28,7 +28,7 @@ export async function drain(
 ): Promise<void> {
   const preview: DrainOptions['preview'] = async (nodes, client) => {
     if (options.moveVolumes) stderr.line('The rehearsal does not move volumes, so it shows their pods as Pending.');
-    await (await import('../chaos/rehearse/main.js')).previewDrain(nodes, client);
+    await (await import('../../../chaos/rehearse/preview-drain.js')).previewDrain(nodes, client);
   };
   if (options.moveVolumes)
     return drainMachine(name, { ...options, preview }, (nodes, client) => prepareMoves(client, nodes, options.to));

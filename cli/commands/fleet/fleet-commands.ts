@@ -1,6 +1,4 @@
 /** Defines the commands that create and operate a multi-node cluster (a fleet), and `troupe certs`. */
-import { isIPv4 } from 'node:net';
-import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import type { InitOptions } from '../../../fleet/install/init.js';
 import { ENROLMENT_DAYS_MAX, isSiteName } from '../../../schemas/fleet/machine-record.js';
@@ -11,17 +9,23 @@ import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { configOption } from '../../../server/flags/process-flags.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
 import { needingFleet, withCluster, withDataFlag, withKubeconfig } from '../../flags/cluster-flags.js';
+import { withClusterOrFleet } from '../../flags/cluster-or-fleet.js';
+import {
+  defaultDataDirectory,
+  withVirtualIpFlags,
+  withSetupFlags,
+  parseAbsolutePath,
+  parseIpAddress,
+  allowUnsafeOption,
+} from '../../flags/machine-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
-import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
+import { integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 import { collectValues } from '../../../server/flags/access-flags.js';
 import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
 import { CRI_SOCKET_HELP, parseRuntimeFlag, runtimeOption } from '../../../server/flags/runtime-flag.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { addRestart, addSettings } from '../settings/settings-commands.js';
-import { withClusterOrFleet } from '../backup/claim-commands.js';
 
-const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
 const usesMax = 1_000;
 const enrolmentUsesMax = 100_000;
@@ -31,7 +35,7 @@ async function printResult(result: Promise<string>): Promise<void> {
   stdout.write(await result);
 }
 
-export function addFleet(program: Command): void {
+export function addMachineCommands(program: Command): void {
   const api = processCommands().up.options.find(({ long }) => long === '--api')!;
   const init = withCertificateYears(
     withVirtualIpFlags(withSetupFlags(program.command('init').addOption(configOption()))),
@@ -85,8 +89,9 @@ export function addFleet(program: Command): void {
     );
   addMachines(program);
   addEnrolment(program);
-  addSettings(program);
-  addRestart(program, allowUnsafeOption());
+}
+
+export function addMaintenanceCommands(program: Command): void {
   addUpgrade(program);
   addShards(program);
   const store = program
@@ -104,9 +109,6 @@ export function addFleet(program: Command): void {
       printResult((await import('../../../fleet/recovery/recover-store.js')).recoverStore(options)),
     );
 }
-
-const allowUnsafeOption = (): Option =>
-  new Option('--allow-unsafe', 'Continue even if the API may stop without this machine');
 
 function addUpgrade(program: Command): void {
   const steps =
@@ -160,19 +162,6 @@ const withStoreOptions = (command: Command): Command =>
     .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
     .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
     .option('--cluster <name>', 'Cluster name in that Redis (default: troupe)');
-
-export const withVirtualIpFlags = (command: Command, more = ''): Command =>
-  command
-    .option(
-      '--store-address <address>',
-      `Virtual IP for the store, which failover does not require: an unused address in this subnet${more}`,
-      parseIpAddress,
-    )
-    .option(
-      '--api-address <address>',
-      `Virtual IP for the API, which moves between control-plane nodes: an unused address in this subnet${more}`,
-      parseIpAddress,
-    );
 
 function addMachines(program: Command): void {
   const machines = program
@@ -309,26 +298,6 @@ const withPublicFlags = (command: Command): Command =>
     .option('--public', 'Connect through the endpoints of `troupe machines expose` (default in a site, if any exist)')
     .option('--no-public', "Connect directly to the control-plane nodes' own ports");
 
-export const withSetupFlags = (command: Command): Command =>
-  withFleetFlag(command)
-    .option('--node-name, --name <name>', "This machine's name in the cluster (default: its hostname)")
-    .option(
-      '--node-ip, --address <address>',
-      'IP address at which other machines reach this one (default: that of its default route)',
-      parseIpAddress,
-    )
-    .option(
-      '--data-dir, --data <dir>',
-      'Data directory; must be new or empty, such as a mount point',
-      parseAbsolutePath,
-      defaultDataDirectory,
-    )
-    .addOption(runtimeOption().default('docker'))
-    .option('--dry-run', 'Show what would be created, without changing anything', false);
-
-/** The path is made absolute, because `troupe reset` may later be run from another directory. */
-const parseAbsolutePath = (text: string): string => path.resolve(parseDirectory(text));
-
 function parseSiteName(text: string): string {
   if (!isSiteName(text))
     throw new InvalidArgumentError('Must be at most 63 lowercase letters, digits and dashes, such as shop-12.');
@@ -340,11 +309,6 @@ function parsePublicAddress(text: string): string {
   if (!isPublicAddress(address))
     throw new InvalidArgumentError('Must be a DNS name or an IPv4 address, with an optional :PORT.');
   return address;
-}
-
-function parseIpAddress(text: string): string {
-  if (!isIPv4(text)) throw new InvalidArgumentError('Must be an IPv4 address.');
-  return text;
 }
 
 export function addCerts(program: Command): void {

@@ -1,6 +1,7 @@
 /** `troupe machines release`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { withClient } from '../../../client/with-client.js';
 import { isOutOfService, RELEASE_TAINT } from '../../../schemas/kinds/core/node-failure.js';
 import { keyOfObject, type Node, type Pod } from '../../../schemas/meta/object.js';
 import { tolerates } from '../../../schemas/meta/tolerations.js';
@@ -9,7 +10,6 @@ import { formatNames } from '../../../server/control-plane/policy-switch.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { withClient } from '../addon/addon-client.js';
 import { listItems } from '../../../features/backups/client/cluster/list-items.js';
 import { describeRefusal, findSignOfLife } from './release-refusal.js';
 

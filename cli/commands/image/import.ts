@@ -3,28 +3,15 @@ import { createReadStream, existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { DATA_DIRECTORY, type FoundCluster, findCluster } from '../../../client/find-cluster.js';
-import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { DATA_DIRECTORY, findCluster } from '../../../client/find-cluster.js';
 import { formatImageReference, parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 import { exportDockerImage } from '../../../server/node/runtimes/docker-images.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
-import { displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { requireLocal } from '../../cluster/require-cluster.js';
+import { findNodeDirectory } from '../../cluster/find-node-directory.js';
 
 const GZIP_MAGIC = 0x1f8b;
-
-/** Also accepts the directory that holds a node's, such as a machine's. */
-export function findNodeDirectory(cluster: FoundCluster | undefined): string {
-  const { data, fleet } = requireLocal(cluster);
-  const parent = data ?? new FleetDirectory(fleet!).read().data;
-  const found = [parent, path.join(parent, 'node')].find((directory) => readPersistedMachine(directory));
-  if (found !== undefined) return path.resolve(found);
-  throw new Error(
-    `no node found in ${displayPath(path.resolve(parent))}: start one, use sudo if root runs it, or pass --data`,
-  );
-}
 
 /** Decompresses the stream if it is gzipped. */
 async function unzipped(stream: Readable): Promise<Readable> {

@@ -1,5 +1,6 @@
 /** `troupe k`: a small client for machines without kubectl. Its output and messages follow kubectl's. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import type { ExecOptions } from '../../cluster/exec-in-pod.js';
 import { warnAboutRepeatedFlags } from '../../flags/repeated-flags.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { withHelpLayout } from '../../help-layout.js';
@@ -10,7 +11,6 @@ import type { ApplyOptions } from '../../cluster/apply-files.js';
 import { normalizeArgs, checkCommand } from './command-words.js';
 import type { CreateOptions } from './create.js';
 import type { DeleteOptions } from './delete.js';
-import type { ExecOptions } from './exec.js';
 import type { GetOptions } from './get.js';
 import type { LogsOptions } from './logs.js';
 import { checkNpmFlags } from '../../flags/npm-flags.js';

@@ -11,7 +11,7 @@ import type { NetworkStatus } from '../../../networking/services/network-status.
 import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
 import { isSimulatedNode, readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
 import { readerOf } from '../../../client/trace-reader.js';
-import { stdout } from '../../../server/process/terminal.js';
+import { printAnswer } from '../../output/print-answer.js';
 
 export interface NetworkOptions extends ConnectOptions {
   readonly namespace?: string;
@@ -21,7 +21,7 @@ export interface NetworkOptions extends ConnectOptions {
 
 /** Throws a one-line Error that includes the fix. */
 export async function showNetwork(options: NetworkOptions): Promise<void> {
-  await withClient(options, async (client) => {
+  await printAnswer(options, async (client) => {
     const node = options.node ?? (await onlyNode(client));
     const reader = readerOf(client);
     const path = `/api/v1/nodes/${encodeURIComponent(node)}/network`;
@@ -39,7 +39,7 @@ export async function showNetwork(options: NetworkOptions): Promise<void> {
 
 /** Sets the exit code to 1 if the connection would fail. */
 export async function traceNetwork(podName: string, service: string, options: NetworkOptions): Promise<void> {
-  await withClient(options, async (client) => {
+  await printAnswer(options, async (client) => {
     const namespace = options.namespace ?? client.namespace;
     const reference = parseServiceReference(service, namespace);
     const name = podName.replace(/^pods?\//, '');
@@ -55,20 +55,6 @@ export async function traceNetwork(podName: string, service: string, options: Ne
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
     return { status: trace, lines: traceLines(trace) };
   });
-}
-
-export async function withClient(
-  options: NetworkOptions,
-  ask: (client: ClusterClient) => Promise<{ readonly status: object; readonly lines: readonly string[] }>,
-): Promise<void> {
-  const client = await ClusterClient.connect(options);
-  try {
-    const { status, lines } = await ask(client);
-    if (options.output === 'json') stdout.json(status);
-    else stdout.lines(lines);
-  } finally {
-    client.close();
-  }
 }
 
 async function onlyNode(client: ClusterClient): Promise<string> {

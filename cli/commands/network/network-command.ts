@@ -1,18 +1,7 @@
 /** Defines `troupe network`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { withCluster } from '../../flags/cluster-flags.js';
-import { parseJsonFormat } from '../../flags/shared-flags.js';
-
-export const withKubeconfigFlags = (command: Command): Command =>
-  withCluster(command).option('-o, --output <format>', 'Output format: json', parseJsonFormat);
-
-/** Configures a default subcommand, so that a leftover argument is reported as an unknown command. */
-export const asDefaultSubcommand = (command: Command): Command =>
-  command.allowExcessArguments().hook('preAction', (_, { args: [word], parent }) => {
-    const known = parent?.commands.map((subcommand) => subcommand.name()).join(', ');
-    if (word !== undefined) parent?.error(`error: unknown command '${word}' (${parent.name()} has ${known})`);
-  });
+import { withKubeconfigFlags, asDefaultSubcommand } from '../../flags/inspection-flags.js';
 
 export function addNetwork(program: Command): void {
   const network = program

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import { setSelectedCluster } from '../../../server/process/command-line.js';
 import { clusterArguments, VOLUME_PLACES, withKubeconfig } from '../../flags/cluster-flags.js';
-import { chooseKubeconfig } from '../backup/claim-commands.js';
+import { chooseKubeconfig } from '../../flags/cluster-or-fleet.js';
 import type { NamespaceOptions } from './restore-namespace.js';
 
 const OWN = ['namespace', 'as', 'node', 'hostPath', 'asIs', 'kubeconfig', 'context'];

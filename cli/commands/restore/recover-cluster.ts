@@ -3,6 +3,7 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { requireDefaultDirectory } from '../../../client/find-cluster.js';
+import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import {
   ensureInstallation,
   hasEmbeddedStore,
@@ -46,7 +47,7 @@ import {
   HostPathRestorer,
 } from '../../../features/backups/client/host-paths/host-path-restorer.js';
 import { findUnusedHostPaths } from '../../../features/backups/client/host-paths/unused-host-paths.js';
-import { findOwnNodeName } from '../../cluster/own-node.js';
+import { findOwnNodeName, listOwnVolumes } from '../../cluster/own-node.js';
 import {
   type RecoveryJournal,
   readJournal,
@@ -79,7 +80,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
   const cluster = isRepeated ? existing! : await restoreObjects(snapshot, target, access.cluster, options);
   if (options.dryRun) return;
-  const workloads = new WorkloadRecovery(cluster);
+  const workloads = new WorkloadRecovery(cluster, (image) => dockerCommand.inspect(image));
   const restorer = new HostPathRestorer(target, options, cluster.data);
   await workloads.restoreAdmittedHostPaths(restorer);
   if (isRepeated || !cluster.fleet) await ensureRunning(cluster, options);
@@ -92,7 +93,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
         await writeSecret(client, access);
         await concludeSourceRun(client, readJournal(cluster)!);
       });
-    const volumes = new VolumeRecovery(client, cluster, await findOwnNodeName(cluster));
+    const volumes = new VolumeRecovery(client, cluster, await findOwnNodeName(cluster), listOwnVolumes);
     const claims = await volumes.run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
     // After the volumes, which an admission webhook may need.
     await workloads.restoreOtherHostPaths(client, restorer);

@@ -2,9 +2,8 @@
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { durationMs } from '../../../server/process/durations.js';
-import { withCredentialFlags } from '../backup/backup-command.js';
-import { atOption, snapshotOption } from '../backup/claim-commands.js';
-import { withSetupFlags, withVirtualIpFlags } from '../fleet/fleet-commands.js';
+import { atOption, snapshotOption, withCredentialFlags } from '../../flags/backup-flags.js';
+import { withSetupFlags, withVirtualIpFlags } from '../../flags/machine-flags.js';
 import { restoreNamespaceOr, withNamespaceFlags } from './namespace-flags.js';
 import type { RecoverOptions } from './recover-cluster.js';
 

@@ -2,6 +2,7 @@
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../client/resource-types.js';
+import { withClient } from '../../../client/with-client.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
 import type { ObjectsSnapshot } from '../../../schemas/backups/backup-policy.js';
 import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
@@ -9,10 +10,10 @@ import { shortId } from '../../../schemas/backups/snapshot-order.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import { dns1123Label } from '../../../schemas/meta/names.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { features } from '../../../server/features.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { withClient } from '../addon/addon-client.js';
 import type { SnapshotChoice } from '../../../features/backups/client/target/cluster-snapshot.js';
 import { findStoredTypes } from '../../../features/backups/client/cluster/export-namespaces.js';
 import { activeTransfers, followTransfer } from '../../../features/backups/client/cluster/follow-request.js';
@@ -143,7 +144,7 @@ async function inspectNamespace(client: ClusterClient, name: string, isCopy: boo
   const metadata = (await findObject(client, `/api/v1/namespaces/${name}`))?.metadata;
   if (metadata?.deletionTimestamp) throw new Error(`namespace ${name} is being deleted: wait until it is gone`);
   if (!metadata || metadata.annotations?.[RESTORING]) return metadata?.annotations?.[RESTORING];
-  for (const { type } of await findStoredTypes(client)) {
+  for (const { type } of await findStoredTypes(client, features)) {
     const found = (await listItems<KubeObject>(client, pathOf(type, name)))
       .map((item) => ({ ...item, apiVersion: apiVersionOf(type), kind: type.kind }))
       .find((one) => isContent(one) || (isCopy && typeOf(one) === RECORD));

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync, realpathSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { DATA_DIRECTORY, findCluster, requireDefaultDirectory } from '../../../client/find-cluster.js';
+import { listAll } from '../../../client/list-all.js';
 import { renewInstallation, statePath } from '../../../features/backups/cluster/local-cluster.js';
 import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
@@ -25,11 +26,10 @@ import { runningCluster } from '../../../server/process/run-file.js';
 import { withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
 import { describeCluster } from '../../cluster/describe-clusters.js';
 import { isLocal } from '../../cluster/require-cluster.js';
-import { listAll } from '../../cluster/own-cluster.js';
-import { readStartFlags } from '../backup/save-file.js';
 import { NODES, removeNode } from '../../../features/backups/client/recovery/lost-nodes.js';
 import { findOwnNodeName } from '../../cluster/own-node.js';
 import { JOURNAL } from '../../../features/backups/client/recovery/recovery-journal.js';
+import { readStartFlags } from '../../flags/up/start-flags-of-backup.js';
 import { CONFIG, restoreSettings, type StartOverrides } from './restore-settings.js';
 
 export interface SingleNodeOptions extends StartOverrides {

@@ -4,6 +4,7 @@ import { excludedFlags, processCommands, withSettings } from '../../../fleet/set
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { commandLine, examples } from '../../../server/process/command-line.js';
 import { withKubeconfig } from '../../flags/cluster-flags.js';
+import { allowUnsafeOption } from '../../flags/machine-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 import { isKept } from '../../flags/up/flag-lifetimes.js';
 
@@ -59,10 +60,10 @@ export function addSettings(program: Command): void {
     .action(async (names, options) => (await load()).unset(names, options));
 }
 
-export function addRestart(program: Command, allowUnsafe: Option): void {
+export function addRestart(program: Command): void {
   withLocation(program.command('restart'))
     .description("Restart Troupe, or this machine's processes of a fleet, with the same settings; pods keep running")
-    .addOption(allowUnsafe)
+    .addOption(allowUnsafeOption())
     .action(async (options) => (await load()).restart(options));
 }
 

@@ -1,7 +1,7 @@
 /** `troupe stack exec`. */
 import type { StackApi } from '../../../compose/deploy/stack-api.js';
 import { type ExecSettings, withExecSettings } from '../../../schemas/stacks/exec-settings.js';
-import { execInPod } from '../k/exec.js';
+import { execInPod } from '../../cluster/exec-in-pod.js';
 import { resolveTarget, type TargetOptions } from './resolve-target.js';
 import { reportingFailure, requireContainers, withApi } from './stack-session.js';
 

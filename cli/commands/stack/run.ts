@@ -9,7 +9,7 @@ import { splitShellWords } from '../../../compose/load/text/shell-words.js';
 import { oneOffObjects } from '../../../compose/operate/one-off-objects.js';
 import { OneOffPod, refuseFederatedRun } from '../../../compose/operate/one-off-pod.js';
 import { narrowPlan, withDependencies } from '../../../compose/operate/select-services.js';
-import { connectTerminal, rawOutputs } from '../k/exec.js';
+import { connectTerminal, rawOutputs } from '../../cluster/exec-in-pod.js';
 import { deployProject } from './deploy.js';
 import { type ProcessFlags, wantsTerminal } from './exec.js';
 import { loadStack } from './load.js';

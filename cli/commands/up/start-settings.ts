@@ -7,7 +7,8 @@ import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
 import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from '../../flags/up/flag-values.js';
 import { NO_START, planStart, type StartPlan, type StartRecord, toStartRecord } from '../../flags/up/kept-settings.js';
 import { readMachineSettings } from '../../flags/up/machine-settings.js';
-import type { UpOptions, UpRequest } from './up.js';
+import type { UpOptions } from '../../flags/up/up-options.js';
+import type { UpRequest } from './up.js';
 
 export class StartSettings {
   readonly #last: StartRecord;

@@ -24,6 +24,7 @@ import { exitIfDirectoryIsDeleted } from '../../../server/lifecycle/deleted-dire
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { writeRunFile } from '../../../server/process/run-file.js';
 import { isStopping, onStopSignal } from '../../../server/process/stop-signals.js';
+import type { UpOptions } from '../../flags/up/up-options.js';
 import { describeDashboard } from './dashboard-line.js';
 import { printNextSteps } from './next-steps.js';
 import { defaultEdgePorts } from '../../cluster/node-location.js';
@@ -32,7 +33,6 @@ import { assertNotDistributedCopy } from './running-copy.js';
 import { startClients } from './start-clients.js';
 import { effectiveFlags } from './start-flags.js';
 import type { StartSettings } from './start-settings.js';
-import type { UpOptions } from './up.js';
 
 class Silent extends Progress {
   override print(): void {}

@@ -1,13 +1,10 @@
 /** `troupe up`: runs a cluster on this machine, by default in this one process. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { AccessFlags } from '../../../server/auth/access-options.js';
 import { apiPortsOf, DEFAULT_API_HOST } from '../../../server/api/api-ports.js';
-import type { AuthorizationMode } from '../../../server/auth/authorization.js';
-import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
-import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
-import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
-import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
+import { resolveMachineOptions } from '../../../server/node/resolve-machine-options.js';
+import { parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
+import { parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { assertStartable, createDataDirectory, hideFromGit } from '../../../server/node/data-directory.js';
 import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
@@ -18,9 +15,8 @@ import { persistMachine, readPersistedMachine } from '../../../server/node/persi
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
-import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
-import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
+import type { UpOptions } from '../../flags/up/up-options.js';
 import { describeDashboard } from './dashboard-line.js';
 import { askForNodeContainer, locateNode } from '../../cluster/node-location.js';
 import { printNextSteps } from './next-steps.js';
@@ -38,45 +34,8 @@ import { exitIfDirectoryIsDeleted } from '../../../server/lifecycle/deleted-dire
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/process/running-clusters.js';
-import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
-import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
 import { features } from '../../../server/features.js';
-import { checkFeatureFlags, type FeatureFlags } from '../../../server/flags/feature-flags.js';
-import type { FastReplacementFlag } from '../../../server/flags/fast-replacement-flag.js';
-
-export interface UpOptions
-  extends MachineChoice,
-    AccessFlags,
-    BalancerPoolFlag,
-    NodeGraceFlag,
-    FastReplacementFlag,
-    ImagePullsFlag,
-    FeatureFlags,
-    ContainmentFlags,
-    TracingFlags {
-  readonly config?: string;
-  readonly data: string;
-  readonly api?: { readonly host: string; readonly port: number };
-  readonly demo: boolean;
-  readonly hosts?: number;
-  readonly bus?: string;
-  readonly store?: string;
-  readonly storeCaFile?: string;
-  readonly cluster: string;
-  readonly allowChaos?: boolean;
-  readonly schedulerConfig?: string;
-  readonly rebalance?: boolean;
-  readonly authorizationMode?: AuthorizationMode;
-  readonly encryptionConfig?: string;
-  readonly network?: NetworkSwitch;
-  readonly edge?: IngressProxySetting;
-  readonly edgeAddress?: string;
-  readonly serviceCidr?: string;
-  readonly kubeconfigMerge?: boolean;
-  readonly nodeContainer?: 'on' | 'off' | undefined;
-  /** Run the cluster in the background, and exit once it is ready. */
-  readonly detach?: boolean;
-}
+import { checkFeatureFlags } from '../../../server/flags/feature-flags.js';
 
 export interface UpRequest extends UpOptions {
   /** The command line, including the flags of `--config`. */

@@ -1,12 +1,12 @@
 /** `troupe volume list`. */
 import { type ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { withClient } from '../../../client/with-client.js';
 import { describeDeletion } from '../../../schemas/kinds/storage/deletion-reasons.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { keyOf, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { ageText } from '../../output/age-text.js';
 import { columnsOf } from '../../../server/process/table.js';
-import { withClient } from '../addon/addon-client.js';
 import { readDeleted } from '../../cluster/deleted-volumes.js';
 import type { DeletedVolume } from '../../../schemas/messages/deleted-volumes.js';
 import {

@@ -1,7 +1,8 @@
 /** `troupe volume purge`. */
+import { withClient } from '../../../client/with-client.js';
+import { describeState } from '../../../features/backups/client/cluster/describe-deleted.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
-import { withClient } from '../addon/addon-client.js';
-import { type DeletedClaimOptions, describeState, findDeleted, queryOf } from '../../cluster/deleted-volumes.js';
+import { type DeletedClaimOptions, findDeleted, queryOf } from '../../cluster/deleted-volumes.js';
 import { DELETED_VOLUMES_PATH } from '../../../schemas/messages/deleted-volumes.js';
 import { stdout } from '../../../server/process/terminal.js';
 

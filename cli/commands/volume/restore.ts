@@ -1,9 +1,9 @@
 /** `troupe volume restore`. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { withClient } from '../../../client/with-client.js';
 import type { TransferClaim, TransferVolume, VolumeTransferSpec } from '../../../schemas/backups/volume-transfer.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { withClient } from '../addon/addon-client.js';
 import { runTransfer } from '../../../features/backups/client/cluster/follow-request.js';
 import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
 import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';

@@ -1,6 +1,7 @@
 /** `troupe volume undelete`: creates the claim again as the user, and waits until it is bound. Safe to repeat. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findObject } from '../../../client/find-object.js';
+import { withClient } from '../../../client/with-client.js';
 import { HUB_ONLY_ANNOTATION } from '../../../schemas/federation/federated-namespace.js';
 import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
 import { WORK_ANNOTATION } from '../../../schemas/federation/work.js';
@@ -12,7 +13,6 @@ import {
   undeletedName,
 } from '../../../schemas/messages/deleted-volumes.js';
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
-import { withClient } from '../addon/addon-client.js';
 import { type DeletedClaimOptions, findDeleted, queryOf } from '../../cluster/deleted-volumes.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';

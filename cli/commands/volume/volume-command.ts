@@ -1,10 +1,11 @@
 /** Defines `troupe volume`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { atOption, snapshotOption } from '../../flags/backup-flags.js';
 import { deletingData, VOLUME_PLACES, withCluster } from '../../flags/cluster-flags.js';
+import { withClusterOrFleet } from '../../flags/cluster-or-fleet.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
-import { timeoutOption } from '../addon/addon-command.js';
-import { atOption, snapshotOption, withClusterOrFleet } from '../backup/claim-commands.js';
+import { timeoutOption } from '../../flags/timeout-flag.js';
 
 const withDeletedClaim = (command: Command): Command =>
   withCluster(command)

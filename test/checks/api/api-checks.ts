@@ -50,7 +50,7 @@ export const apiChecks: readonly Check[] = [
       "Go suites written for envtest (controller-runtime's client and builder, JobSet's controller and webhooks) under `troupe test-cluster`, against a list of expected failures. `client --focus REGEX` selects specs; `--kubernetes` runs them on the kube-apiserver and etcd of the PATH",
     run: ['test/checks/api/envtest/main.ts'],
     needs: ['root', 'Go'],
-    covers: ['admission', 'cli/commands/test-cluster', 'features', 'gateway', 'schemas'],
+    covers: ['admission', 'chaos/test-cluster', 'cli/commands/test-cluster', 'features', 'gateway', 'schemas'],
     minutes: 15,
     short: { minutes: 2, args: ['builder'] },
   },

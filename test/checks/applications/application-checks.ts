@@ -37,7 +37,7 @@ export const applicationChecks: readonly Check[] = [
     env: { TROUPE_TEST_BACKUPS: '1' },
     programs: [...CLUSTER_PROGRAMS, 'postgresql', 'restic', 'weed', 'etcd'],
     needs: ['root', 'dockerd', 'micromamba', 'Go'],
-    covers: ['cli/commands/backup', 'cli/commands/volume'],
+    covers: ['cli/commands/backup', 'cli/commands/volume', 'features/backups/client'],
     minutes: 15,
     short: { minutes: 4, args: ['test/checks/applications/backups/commands.test.ts'] },
   },

@@ -5,6 +5,7 @@ import { bashScript } from '../../../cli/commands/completion/bash-script.js';
 import { fishScript } from '../../../cli/commands/completion/fish-script.js';
 import { allCompletionContexts } from '../../../cli/commands/completion/main.js';
 import { zshScript } from '../../../cli/commands/completion/zsh-script.js';
+import { createClientCommand } from '../../../cli/commands/k/main.js';
 
 function aProgram(): Command {
   const program = new Command('troupe');
@@ -20,7 +21,10 @@ function aProgram(): Command {
   return program;
 }
 
-const places = allCompletionContexts(aProgram());
+const places = allCompletionContexts(
+  aProgram(),
+  createClientCommand(() => {}),
+);
 
 /** Returns the bash completions for the last word. */
 function offered(...words: string[]): string[] {

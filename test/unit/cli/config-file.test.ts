@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { Command } from 'commander';
-import { addFleet } from '../../../cli/commands/fleet/fleet-commands.js';
+import { addFleet } from '../../../cli/commands/fleet-commands.js';
 import { addRoles, addUp } from '../../../cli/commands/process-commands.js';
 import { expandConfigFile } from '../../../cli/config-file.js';
 

@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { MemoryBus } from '../../../bus/memory-bus.js';
+import { execInPod } from '../../../cli/cluster/exec-in-pod.js';
 import { KubeconfigBackend } from '../../../cli/commands/dashboard/kubeconfig-backend.js';
-import { endpointOf, withCluster } from '../../../cli/commands/federation/open-cluster.js';
-import { execInPod } from '../../../cli/commands/k/exec.js';
+import { withCluster } from '../../../cli/commands/federation/open-cluster.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
+import { endpointOf } from '../../../client/endpoint-of.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
 

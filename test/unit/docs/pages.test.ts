@@ -6,7 +6,7 @@ import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;
 const shipped =
-  'actors,admission,bus,cli,client,compose,features,fleet,gateway,networking,node-agent,runtime,schemas,sdk,server,simulator';
+  'actors,admission,bus,chaos,cli,client,compose,features,fleet,gateway,networking,node-agent,runtime,schemas,sdk,server,simulator';
 const directories = `${shipped},bench,test,tools`;
 
 const namesOf = (pattern: string | readonly string[]): string[] => globSync(pattern, { cwd: root }).map(String);

@@ -1,14 +1,14 @@
 /** `troupe chaos rehearse`: takes or reads a copy, asks the simulator, and prints the report. */
+import { simulate, type SimulationOptions } from '../../../../chaos/rehearse/simulate.js';
 import { ClusterClient, type ConnectOptions } from '../../../../client/cluster-client.js';
 import type { ApiObject } from '../../../../client/session.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { keyOfObject } from '../../../../schemas/meta/object.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
-import { type ClusterCopy, type Question, OPTIONAL_TYPES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import { type Question, OPTIONAL_TYPES } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { covers } from '../../../../simulator/rehearsal/model/doubts.js';
 import type { Report } from '../../../../simulator/rehearsal/model/report.js';
-import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
 import { readManifests } from '../../../../server/process/read-manifests.js';
 import { applyStep } from '../../../../chaos/rehearse/apply/apply-step.js';
 import { releaseOf } from '../../../../chaos/rehearse/apply/helm-upgrade.js';
@@ -24,9 +24,8 @@ import type { Source } from '../../../../chaos/rehearse/source.js';
 import { deleteStep, nodeStep } from '../../../../chaos/rehearse/steps.js';
 import { takeCopy } from '../../../../chaos/rehearse/take-copy.js';
 
-export interface RehearseOptions extends ConnectOptions {
+export interface RehearseOptions extends ConnectOptions, SimulationOptions {
   readonly from?: string;
-  readonly seed?: number;
   readonly output?: 'json';
   readonly html?: string;
   readonly experiment?: string;
@@ -35,9 +34,6 @@ export interface RehearseOptions extends ConnectOptions {
   readonly selector?: string;
   readonly filename?: readonly string[];
   readonly failures?: '1' | '2';
-  readonly accept?: readonly string[];
-  readonly strict?: boolean;
-  readonly allowDowntime?: readonly string[];
 }
 
 export type Action = Question['action'] | 'save';
@@ -53,16 +49,6 @@ export async function rehearse(action: Action, words: readonly string[], options
     const { message, stack } = error as Error;
     stderr.message(`troupe: cannot rehearse: ${process.env['TROUPE_DEBUG'] ? stack : message.replace(/^error: /, '')}`);
     process.exitCode = EXIT_CODES.unknown;
-  }
-}
-
-/** For `troupe machines drain --dry-run`, whose exit code does not depend on the prediction. */
-export async function previewDrain(nodes: readonly string[], client: ClusterClient): Promise<void> {
-  try {
-    const copy = await new Progress().step('Copying the cluster', () => takeCopy(client, new SystemClock()));
-    stderr.lines(reportLines(await simulate(copy, nodeStep(copy, 'drain', nodes))));
-  } catch (error) {
-    stderr.line(`Warning: the effect on workloads is unknown: ${(error as Error).message}.`);
   }
 }
 
@@ -132,16 +118,4 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
     return { ...base, copy, originals, types, releaseObjects };
   }
   return new Progress().step('Copying the cluster', read).finally(() => client.close());
-}
-
-async function simulate(copy: ClusterCopy, question: Question, options: RehearseOptions = {}): Promise<Report> {
-  const { seed = 1, accept: accepted = [], strict: isStrict = false, allowDowntime: mayRestart = [] } = options;
-  const thread = new RehearsalThread(new URL('./rehearsal-worker.js', import.meta.url));
-  try {
-    return await thread.rehearse({ copy, question, seed, accepted, isStrict, mayRestart }, (text) =>
-      stderr.line(`${text} …`),
-    );
-  } finally {
-    await thread.close();
-  }
 }

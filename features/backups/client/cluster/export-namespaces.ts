@@ -2,7 +2,9 @@
 import { appendFileSync } from 'node:fs';
 import path from 'node:path';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import { listAll, listPaged } from '../../../../client/list-all.js';
 import { pathOf, type ResourceType, ResourceTypes } from '../../../../client/resource-types.js';
+import type { Feature } from '../../../feature.js';
 import { requirePolicy } from '../../cluster/stored-policy.js';
 import { LAYOUT, type SnapshotIndex } from '../../target/snapshot-index.js';
 import { bundlesWith } from '../../../../gateway/offered/bundles.js';
@@ -13,11 +15,13 @@ import type { CustomResourceDefinition } from '../../../../schemas/custom/defini
 import { directoryOfVolume } from '../../../../schemas/kinds/storage/directory-volumes.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject, PersistentVolume } from '../../../../schemas/meta/object.js';
-import { features } from '../../../../server/features.js';
 import { isContent, isSettled } from '../objects/restored-objects.js';
-import { listAll, listPaged } from '../../../../cli/cluster/own-cluster.js';
 
-export async function exportNamespaces(client: ClusterClient, directory: string): Promise<SnapshotIndex> {
+export async function exportNamespaces(
+  client: ClusterClient,
+  directory: string,
+  features: readonly Feature[],
+): Promise<SnapshotIndex> {
   const filled = new Set<string>();
   const append = (namespace: string, object: KubeObject): void => {
     if (isContent(object)) filled.add(namespace);
@@ -29,7 +33,7 @@ export async function exportNamespaces(client: ClusterClient, directory: string)
     namespaces.set(item.metadata.name, item);
     append(item.metadata.name, { ...item, apiVersion: 'v1', kind: 'Namespace' });
   }
-  const types = await findStoredTypes(client);
+  const types = await findStoredTypes(client, features);
   for (const { type, hasWebhook } of types)
     try {
       for await (const item of listPaged(client, pathOf(type, undefined)))
@@ -57,7 +61,10 @@ export async function exportNamespaces(client: ClusterClient, directory: string)
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;
 
 /** Leaves out Events, metrics, aggregated APIs, and the bundled types that a request would install. */
-export async function findStoredTypes(client: ClusterClient): Promise<{ type: ResourceType; hasWebhook: boolean }[]> {
+export async function findStoredTypes(
+  client: ClusterClient,
+  features: readonly Feature[],
+): Promise<{ type: ResourceType; hasWebhook: boolean }[]> {
   const installed = new Map<string, { version: string | undefined; hasWebhook: boolean }>();
   for await (const { metadata, spec } of listPaged<CustomResourceDefinition>(
     client,

@@ -1,9 +1,9 @@
 /** Creates a BackupRun or a VolumeTransfer, and shows its progress until it ends. */
-import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { retryRequests } from '../../../../client/retry-requests.js';
+import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type Backup, hasEnded } from '../../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../../schemas/backups/backup-policy.js';
 import type { VolumeTransfer, VolumeTransferSpec } from '../../../../schemas/backups/volume-transfer.js';
@@ -14,6 +14,7 @@ import { backupPath } from './read-backups.js';
 
 type Request = Backup | VolumeTransfer;
 
+const clock = new ForegroundClock();
 const POLL_MS = 250;
 /** Five minutes, in which a machine can reboot. */
 const FAILED_POLLS_MAX = 1_200;
@@ -28,7 +29,10 @@ export async function createRequest<T extends Request>(
   spec: T['spec'],
 ): Promise<T> {
   const [kind, prefix] = 'action' in spec ? ['VolumeTransfer', spec.action.toLowerCase()] : ['BackupRun', 'manual'];
-  const [path, name] = [backupPath(`${kind.toLowerCase()}s`, namespace), `${prefix}-${randomBytes(5).toString('hex')}`];
+  const [path, name] = [
+    backupPath(`${kind.toLowerCase()}s`, namespace),
+    `${prefix}-${new SystemRandom().bytes(5).toHex()}`,
+  ];
   const body = { apiVersion: BACKUP_API_VERSION, kind, metadata: { name }, spec };
   const show = progressPrinter();
   const create = async (): Promise<T> => {
@@ -52,7 +56,7 @@ export async function followRequest<T extends Request>(
   client: Pick<ClusterClient, 'get'>,
   { kind, metadata: { namespace = '', name } }: T,
   operation: string,
-  pause: (ms: number) => Promise<void> = sleep,
+  pause: (ms: number) => Promise<void> = (ms) => sleep(clock, ms),
 ): Promise<T> {
   const command = (verb: string) => `\`${followUpLine('k', [verb, kind.toLowerCase(), name, '-n', namespace])}\``;
   stderr.line(`Waiting for ${operation}. Ctrl-C does not cancel it, but ${command('delete')} does.`);
@@ -81,11 +85,11 @@ export async function followRequest<T extends Request>(
 }
 
 export function progressPrinter(): (text: string) => void {
-  const startMs = performance.now();
+  const startMs = clock.monotonic();
   const stepOf = (text: string) => text.replace(/\d+/g, '');
   let shown = { text: '', atMs: 0 };
   return (text) => {
-    const atMs = performance.now() - startMs;
+    const atMs = clock.monotonic() - startMs;
     if (
       stepOf(text) === stepOf(shown.text) &&
       atMs - shown.atMs < (text === shown.text ? REMINDER_MS : PROGRESS_GAP_MS)

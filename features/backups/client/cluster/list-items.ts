@@ -1,7 +1,7 @@
 /** Lists objects in pages, across a short outage of the API. */
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import { listAll } from '../../../../client/list-all.js';
 import { retryRequests } from '../../../../client/retry-requests.js';
-import { listAll } from '../../../../cli/cluster/own-cluster.js';
 
 export const listItems = <T>(client: ClusterClient, path: string): Promise<T[]> =>
   retryRequests(() => listAll<T>(client, path));

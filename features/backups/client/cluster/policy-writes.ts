@@ -1,12 +1,11 @@
-/** `troupe backup suspend` and `disable`, and the writes that `enable`, `resume` and `restore` share. */
+/** Writes the BackupPolicy, its status and its Secret. */
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { findObject } from '../../../../client/find-object.js';
-import { POLICY_PATH, requirePolicy, SECRET_PATH, withOwnClient } from '../../cluster/stored-policy.js';
+import { POLICY_PATH, requirePolicy, SECRET_PATH } from '../../cluster/stored-policy.js';
 import { isSameTag } from '../../controller/retention.js';
 import type { TargetAccess } from '../../restic/repository-access.js';
 import {
-  BACKUP_NAMESPACE,
   BACKUP_SECRET,
   type BackupPolicy,
   type ObjectsSnapshot,
@@ -14,9 +13,7 @@ import {
   type Retention,
   type TargetHead,
 } from '../../../../schemas/backups/backup-policy.js';
-import { effectiveKeep, formatKeep, isShorter, mergeKeep } from '../../../../schemas/backups/held-retention.js';
-import { stdout } from '../../../../server/process/terminal.js';
-import { type OwnClusterOptions, requireOwnCluster } from '../../../../cli/cluster/own-cluster.js';
+import { effectiveKeep, isShorter, mergeKeep } from '../../../../schemas/backups/held-retention.js';
 
 const contentType = 'application/merge-patch+json';
 /** More than any retention keeps, and small enough for one object. */
@@ -79,22 +76,3 @@ export async function adoptTarget(
     lastScheduleTime: null,
   });
 }
-
-export const suspend = (options: OwnClusterOptions): Promise<void> =>
-  withOwnClient(requireOwnCluster(options), async (client) => {
-    await requirePolicy(client);
-    await patchPolicy(client, { suspend: true });
-    stdout.line('Backups are suspended. Restores still work.');
-  });
-
-/** Keeps the Secret, which may be the last copy of the key. */
-export const disable = (options: OwnClusterOptions): Promise<void> =>
-  withOwnClient(requireOwnCluster(options), async (client) => {
-    const policy = await findObject<BackupPolicy>(client, POLICY_PATH);
-    if (!policy) return void stdout.line('Backups are not enabled.');
-    await client.json('DELETE', POLICY_PATH);
-    stdout.line(
-      `Backups are disabled. The target keeps all snapshots, and the Secret ${BACKUP_NAMESPACE}/${BACKUP_SECRET} keeps the key and the credentials.`,
-    );
-    stdout.line(`To enable them again with the same retention, pass --keep ${formatKeep(policy.spec.keep)}.`);
-  });

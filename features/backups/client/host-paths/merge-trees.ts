@@ -1,5 +1,4 @@
 /** Compares a downloaded tree with the files that exist, and moves it into place. Follows no link, and deletes nothing. */
-import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   closeSync,
@@ -14,6 +13,7 @@ import {
 } from 'node:fs';
 import { isWithin } from '../../../../schemas/backups/host-paths.js';
 import type { OpenDirectory } from './open-directory.js';
+import { runTool } from './run-tool.js';
 
 /** One entry of a directory. It need not exist. */
 export interface Entry {
@@ -94,16 +94,16 @@ function install(from: Entry, to: Entry): void {
   }
   // A program's arguments cannot hold every name.
   const [source, staging] = [from.parent.at(CROSSING), to.parent.at(CROSSING)];
-  execFileSync('rm', ['-rf', source.toString(), staging.toString()]);
+  runTool('rm', ['-rf', source.toString(), staging.toString()]);
   renameSync(pathOf(from), source);
   const directory = to.parent.createPrivate(CROSSING);
   try {
-    execFileSync('cp', ['-a', source.toString(), directory.at('copy').toString()], { stdio: 'pipe' });
-    execFileSync('sync', ['-f', directory.at('.').toString()]);
+    runTool('cp', ['-a', source.toString(), directory.at('copy').toString()]);
+    runTool('sync', ['-f', directory.at('.').toString()]);
     renameSync(directory.at('copy'), pathOf(to));
   } finally {
     directory.close();
-    execFileSync('rm', ['-rf', staging.toString()]);
+    runTool('rm', ['-rf', staging.toString()]);
   }
 }
 

@@ -1,5 +1,4 @@
 /** Restores the snapshot of a host path on this machine, with the permissions of the user who runs the command. */
-import { execFileSync } from 'node:child_process';
 import {
   accessSync,
   constants,
@@ -11,11 +10,13 @@ import {
   type Stats,
 } from 'node:fs';
 import path from 'node:path';
+import { SystemClock } from '../../../../runtime/process/clock.js';
 import type { Restic } from '../../restic/restic.js';
 import { mountsBelow } from '../../../../node-agent/volumes/mounts.js';
 import { isWithin } from '../../../../schemas/backups/host-paths.js';
 import { disarm, type Entry, TreeMerger } from './merge-trees.js';
 import { OpenDirectory } from './open-directory.js';
+import { runTool } from './run-tool.js';
 
 export interface FileRequest {
   readonly path: string;
@@ -92,7 +93,7 @@ class FileRestore {
       !existing?.isDirectory() || (existing.dev === fstatSync(parent.descriptor).dev && isWritable(parent));
     this.#work = isBeside ? parent.open('.') : parent.open(name);
     this.#stagingName = `.${name}.restoring`;
-    this.#replacedName = `${name}.replaced-${Date.now()}`;
+    this.#replacedName = `${name}.replaced-${new SystemClock().now()}`;
     const own = [this.#stagingName, this.#replacedName].map((one) => path.normalize(this.#work.pathOf(one)));
     this.#merger = new TreeMerger([...request.untouchable, ...own], mounts, this.#replacedName);
   }
@@ -156,12 +157,12 @@ class FileRestore {
   #removeStaging(): void {
     const stats = this.#work.stat(this.#stagingName);
     const staging = this.#work.at(this.#stagingName).toString();
-    if (stats?.isDirectory() && process.geteuid?.() !== 0) execFileSync('chmod', ['-R', 'u+rwX', staging]);
-    if (stats) execFileSync('rm', ['-rf', staging]);
+    if (stats?.isDirectory() && process.geteuid?.() !== 0) runTool('chmod', ['-R', 'u+rwX', staging]);
+    if (stats) runTool('rm', ['-rf', staging]);
   }
 
   #flush(): void {
-    execFileSync('sync', ['-f', this.#work.at('.').toString()]);
+    runTool('sync', ['-f', this.#work.at('.').toString()]);
   }
 }
 

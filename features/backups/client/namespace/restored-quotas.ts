@@ -1,5 +1,5 @@
 /** Puts a namespace's quotas in force before anything that makes pods is created. Every step can be repeated. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
 import {
   enforcedLimitsOf,
   hardOf,
@@ -13,6 +13,7 @@ import { compareQuantities } from '../../../../schemas/meta/quantity.js';
 import type { ObjectWriter } from './object-writer.js';
 import { nameOf } from '../objects/restored-objects.js';
 
+const clock = new ForegroundClock();
 const POLL_MS = 200;
 /** A minute, which outlasts the failover of the quota controller. */
 const POLLS_MAX = 300;
@@ -75,7 +76,7 @@ export class RestoredQuotas {
     for (let polls = 0; polls < POLLS_MAX; polls++) {
       const stored = await this.writer.find(quota);
       if (stored && deepEqual(enforcedLimitsOf(stored) ?? {}, hardOf(stored))) return;
-      await sleep(POLL_MS);
+      await sleep(clock, POLL_MS);
     }
     throw new Error(
       `${nameOf(quota)} has no status yet, so it would limit no pod: check \`troupe problems\`, and repeat this command`,

@@ -1,11 +1,12 @@
 /** Finds out which nodes of a restored cluster still exist, and removes the others. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import { listAll } from '../../../../client/list-all.js';
 import { retryRequests } from '../../../../client/retry-requests.js';
+import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
 import type { Node } from '../../../../schemas/meta/object.js';
-import { listAll } from '../../../../cli/cluster/own-cluster.js';
 
 export const NODES = '/api/v1/nodes';
+const clock = new ForegroundClock();
 const POLL_MS = 1_000;
 const PROBE_MS = 5_000;
 /** Much longer than the default of --node-monitor-grace-period. */
@@ -26,7 +27,7 @@ export async function removeNode(client: ClusterClient, name: string): Promise<v
 }
 
 /**
- * Returns the nodes that have not responded by `deadlineMs`, a time of `performance.now()`. A restored Node is Ready as
+ * Returns the nodes that have not responded by `deadlineMs`, a time of `Clock.monotonic`. A restored Node is Ready as
  * it was in the backup, so that proves nothing; but none is given up while it is Ready.
  */
 export async function awaitNodes(
@@ -35,8 +36,8 @@ export async function awaitNodes(
   deadlineMs: number,
 ): Promise<string[]> {
   const silent = new Set(names);
-  const lastMs = Math.max(deadlineMs, performance.now()) + STALE_READY_MS;
-  for (; ; await sleep(POLL_MS)) {
+  const lastMs = Math.max(deadlineMs, clock.monotonic()) + STALE_READY_MS;
+  for (; ; await sleep(clock, POLL_MS)) {
     const ready = (await retryRequests(() => listAll<Node>(client, NODES)))
       .filter(({ status }) => status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True'))
       .map(({ metadata }) => metadata.name)
@@ -46,8 +47,8 @@ export async function awaitNodes(
       silent.delete(name);
     };
     await Promise.allSettled(ready.map(probe));
-    if (silent.size === 0 || (performance.now() >= deadlineMs && ready.length === 0)) return [...silent];
-    if (performance.now() > lastMs)
+    if (silent.size === 0 || (clock.monotonic() >= deadlineMs && ready.length === 0)) return [...silent];
+    if (clock.monotonic() > lastMs)
       throw new Error(
         `node ${ready[0]} is Ready but does not respond: if it is lost, delete its Node, and repeat this command`,
       );

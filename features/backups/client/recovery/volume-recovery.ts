@@ -1,7 +1,8 @@
 /** Restores the volumes of a restored cluster's lost nodes on this machine. Every step can be repeated. */
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { listAll } from '../../../../client/list-all.js';
+import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
 import type { LocalCluster } from '../../cluster/local-cluster.js';
 import { requirePolicy } from '../../cluster/stored-policy.js';
 import { retryRequests } from '../../../../client/retry-requests.js';
@@ -13,12 +14,10 @@ import type { VolumeDirectory } from '../../../../schemas/messages/node-link.js'
 import { type KubeObject, keyOf, type PersistentVolume, type Pod } from '../../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../../server/process/command-line.js';
 import { stderr } from '../../../../server/process/terminal.js';
+import { describeState } from '../cluster/describe-deleted.js';
 import { pinWorkloads } from '../cluster/move-pins.js';
 import { SIMULATED } from '../cluster/node-chooser.js';
-import { listAll } from '../../../../cli/cluster/own-cluster.js';
-import { describeState } from '../../../../cli/cluster/deleted-volumes.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
-import { listOwnVolumes } from '../../../../cli/cluster/own-node.js';
 import { type DownClaim, lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
 import { askSurvivors, NO_SURVIVORS } from './surviving-volumes.js';
@@ -26,6 +25,7 @@ import { askSurvivors, NO_SURVIVORS } from './surviving-volumes.js';
 const API = `/apis/${BACKUP_API_VERSION}`;
 const VOLUMES = '/api/v1/persistentvolumes';
 const PREFIX = 'recovery-';
+const clock = new ForegroundClock();
 const POLL_MS = 1_000;
 const OWN_NODE_MS = 300_000;
 
@@ -39,12 +39,14 @@ export class VolumeRecovery {
     private readonly cluster: LocalCluster,
     /** This machine's node. */
     readonly node: string,
+    /** Lists the names of the volumes' directories in a node's data directory. */
+    private readonly listVolumes: (data: string) => Promise<string[]>,
   ) {}
 
   /** Without `waitMs`, workers are left alone. Returns one line for each claim that stays down. */
   async run(waitMs: number | undefined): Promise<string[]> {
     const { client, cluster } = this;
-    const startMs = performance.now();
+    const startMs = clock.monotonic();
     if ((await awaitNodes(client, [this.node], startMs + OWN_NODE_MS)).length > 0)
       throw new Error(`node ${this.node} is not ready: see \`troupe problems\`, and repeat this command`);
     const { volumes, awaited } = readJournal(cluster)!;
@@ -117,7 +119,7 @@ export class VolumeRecovery {
   async #follow(created: readonly string[]): Promise<void> {
     const shown = new Map<string, string | undefined>(created.map((uid) => [uid, undefined]));
     const isActive = (one: VolumeTransfer) => !hasEnded(one) && one.status?.phase !== 'Undoing';
-    for (; ; await sleep(POLL_MS)) {
+    for (; ; await sleep(clock, POLL_MS)) {
       const all = await this.#list<VolumeTransfer>(`${API}/volumetransfers`);
       for (const { metadata, status } of all.filter((one) => isActive(one) || shown.has(one.metadata.uid))) {
         if (status?.message !== shown.get(metadata.uid)) stderr.line(`${metadata.namespace}: ${status?.message}`);
@@ -134,7 +136,7 @@ export class VolumeRecovery {
     const present = nodes.map(({ name }) => name);
     const withDisk = nodes.filter(({ labels }) => !labels?.[SIMULATED]).map(({ name }) => name);
     const spared = new Set([...present, ...siteNodes, ...(skipsWorkers ? workers : awaited)]);
-    const own = await listOwnVolumes(path.join(cluster.data, cluster.fleet ? 'node' : ''));
+    const own = await this.listVolumes(path.join(cluster.data, cluster.fleet ? 'node' : ''));
     this.#returned = skipsWorkers ? [] : withDisk.filter((name) => workers.includes(name) && !awaited.includes(name));
     const { missing, copies } = (this.#survivors = await askSurvivors(this.client, this.#returned));
     const waiting = skipsWorkers || awaited.length === 0 ? [] : maybeMoved;

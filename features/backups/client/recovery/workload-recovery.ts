@@ -1,6 +1,5 @@
 /** The part of a recovery that is not about built-in claims: host paths, pins and images. Every step can be repeated. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { dockerCommand } from '../../../../compose/deploy/docker-command.js';
 import type { LocalCluster } from '../../cluster/local-cluster.js';
 import { labelOf } from '../../../../schemas/backups/inventory.js';
 import { directoryOfVolume } from '../../../../schemas/kinds/storage/directory-volumes.js';
@@ -31,7 +30,11 @@ export interface Shortfalls {
 export class WorkloadRecovery {
   readonly #holds: Holds;
 
-  constructor(private readonly cluster: LocalCluster) {
+  constructor(
+    private readonly cluster: LocalCluster,
+    /** Resolves with undefined if this machine's engine lacks the image. */
+    private readonly inspectImage: (image: string) => Promise<object | undefined>,
+  ) {
     this.#holds = new Holds(cluster);
   }
 
@@ -108,7 +111,7 @@ export class WorkloadRecovery {
   /** False if that is unknown. */
   async #hasImage(image: string): Promise<boolean> {
     if ((runningCluster(this.cluster.data)?.runtime ?? 'docker') !== 'docker') return false;
-    return (await dockerCommand.inspect(image).catch(() => undefined)) !== undefined;
+    return (await this.inspectImage(image).catch(() => undefined)) !== undefined;
   }
 
   #describeImage({ namespace, name, objects, stack }: BackupItem): string {

@@ -1,5 +1,6 @@
 /** Opens the backup target on this machine, for reading. */
 import type { ConnectOptions } from '../../../../client/cluster-client.js';
+import { withClient } from '../../../../client/with-client.js';
 import { readPolicy } from '../../cluster/stored-policy.js';
 import { requireRestic } from '../../restic/find-restic.js';
 import { accessTo, CLUSTER_REPOSITORY, type TargetAccess } from '../../restic/repository-access.js';
@@ -11,7 +12,6 @@ import type { VolumeBackupStatus } from '../../../../schemas/backups/volume-back
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { Progress } from '../../../../server/process/progress.js';
-import { withClient } from '../../../../cli/commands/addon/addon-client.js';
 import { ClusterSnapshot, chooseClusterSnapshot, type SnapshotChoice } from './cluster-snapshot.js';
 import { progressPrinter } from '../cluster/follow-request.js';
 import { ignoreCodes } from '../cluster/list-items.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { locateNode } from '../../../../cli/cluster/node-location.js';
-import type { UpOptions } from '../../../../cli/commands/up/up.js';
+import type { UpOptions } from '../../../../cli/flags/up/up-options.js';
 import type { EngineLocation } from '../../../../server/node/runtimes/docker-location.js';
 import { Progress } from '../../../../server/process/progress.js';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Command } from 'commander';
-import { addFleet } from '../../../../cli/commands/fleet/fleet-commands.js';
+import { addFleet } from '../../../../cli/commands/fleet-commands.js';
 import { addLabels, addTaints } from '../../../../server/flags/node-registration-flags.js';
 import {
   excludedFlags,
