@@ -2,8 +2,8 @@
 import type { ReportedDenial } from '../readers/schemas/access-report.js';
 
 const NO_ROLE = 'no role allows it';
-/** Each can need a role and a binding of about 1 KB, and a Secret holds 1 MiB. */
-const REQUESTS_MAX = 500;
+/** Each can need a role and a binding of up to 3 KB, and a Secret holds 1 MiB. */
+const REQUESTS_MAX = 300;
 const USER_LENGTH_MAX = 200;
 const RBAC_GROUP = 'rbac.authorization.k8s.io';
 

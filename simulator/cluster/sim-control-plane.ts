@@ -60,6 +60,8 @@ export class SimControlPlane {
   readonly life: SimProcess;
   gateway: GatewayCore | undefined;
   controlPlane: ControlPlane | undefined;
+  /** As this process sees it: its calls end when the process dies. */
+  store: SnapshotStore | undefined;
 
   constructor(private readonly parts: ControlPlaneDependencies) {
     this.life = parts.life;
@@ -71,6 +73,7 @@ export class SimControlPlane {
     const { clock, turn, world } = life;
     const random = world.random(`${life.name} chance`);
     const store = life.scoped(this.#dyingStore(), ['readWithNeighbours']);
+    this.store = store;
     const logger = loggerOf(life);
     const { openHelmSession } = this.parts;
     const helm = openHelmSession && (async (delegation: Delegation) => openHelmSession(delegation, life));

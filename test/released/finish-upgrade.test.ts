@@ -1,4 +1,4 @@
-/** Current processes keep the first release's storage format until an operator finishes the upgrade. */
+/** `troupe upgrade finish` raises the storage format of a running cluster. */
 import test from 'ava';
 import { Redis } from 'ioredis';
 import { release } from '../../schemas/release.js';
@@ -11,7 +11,7 @@ import { until } from '../harness/deadlines.js';
 const why = whyNoRedis();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
 
-check('only `upgrade finish` changes the storage format, and not while an old process is connected', async (t) => {
+check('`upgrade finish` changes the storage format, but not while an old process is connected', async (t) => {
   const server = await releasedRedis('531b6ce');
   t.teardown(() => server.end());
   const upgrade = (...words: string[]) => runTroupe(['upgrade', ...words, '--store', server.url]);

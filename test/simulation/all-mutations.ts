@@ -24,6 +24,7 @@ import { reconnectMutations } from './reconnects/reconnect-mutations.js';
 import { cloneMutations } from './clones/clone-mutations.js';
 import { agentMutations } from './agents/agent-mutations.js';
 import { agingMutations } from './aging/aging-mutations.js';
+import { migrationMutations } from './migrations/migration-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 import { type TestedMutation, testedMutations } from './tested-mutations.js';
 import { healingMutations } from './healing/healing-mutations.js';
@@ -61,6 +62,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...agentMutations.map((mutation) => ({ ...mutation, by: 'agents' as const })),
   ...replacementMutations.map((mutation) => ({ ...mutation, by: 'replacement' as const })),
   ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
+  ...migrationMutations.map((mutation) => ({ ...mutation, by: 'migrations' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
   ...testedMutations.map((mutation) => ({ ...mutation, by: 'test' as const })),
 ];

@@ -15,6 +15,7 @@ import { runCloneSimulation } from './clones/run-clone-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
 import { runAgentSimulation } from './agents/run-agent-simulation.js';
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
+import { runMigrationSimulation } from './migrations/run-migration-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
 import { runNeighborSimulation } from './neighbors/run-neighbor-simulation.js';
@@ -55,6 +56,7 @@ export interface SeedReport {
  * - `agents`: a single-process cluster whose node agents are killed as actors during rollouts.
  * - `replacement`: a single-process cluster with a node that fails, and scripted findings of its neighbors.
  * - `aging`: a single-process cluster whose clock jumps through 400 days.
+ * - `migrations`: a single-process cluster that is upgraded by processes that crash.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
 export type SimulationKind =
@@ -79,6 +81,7 @@ export type SimulationKind =
   | 'agents'
   | 'replacement'
   | 'aging'
+  | 'migrations'
   | 'stalls';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
@@ -103,6 +106,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   agents: runAgentSimulation,
   replacement: runReplacementSimulation,
   aging: runAgingSimulation,
+  migrations: runMigrationSimulation,
   stalls: runStallSimulation,
 };
 

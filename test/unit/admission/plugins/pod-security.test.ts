@@ -91,7 +91,7 @@ test('invalid pod-security labels are rejected unless already present, and then 
     'system',
   );
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'odd', ...labels({ enforce: 'strict' }) } };
-  await asks.write('namespaces', 'odd', 'create', { object }, {});
+  await asks.write('namespaces', 'odd', 'create', { object } as never, {});
   await api.ok('POST', '/api/v1/namespaces/odd/serviceaccounts', { metadata: { name: 'default' } });
   t.is((await label('odd', { other: 'x' })).status, 200);
   t.is((await label('odd', { warn: 'strict' })).status, 422);

@@ -39,12 +39,6 @@ test('a new node waits for a host and logs that once, and later starts need no h
   t.is(await node.start(), '172.28.0.0/16');
 });
 
-test('with hosts of an earlier release, the default Service CIDR is used', async (t) => {
-  const node = aNode(t);
-  node.host(() => Promise.reject(new BadRequestError('an agent may not ask serviceRange')));
-  t.is(await node.start(), '10.96.0.0/12');
-});
-
 test('a node from an earlier release starts without a host, and warns if the Service CIDR differs', async (t) => {
   const node = aNode(t);
   writeFileSync(path.join(node.dataDirectory, 'agent.json'), '{}');

@@ -1,0 +1,71 @@
+/** A cluster of the first release enforced no access rules, and served no Ingresses. */
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { SystemTurn } from '../../runtime/process/turn.js';
+import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
+import { rawApi } from '../harness/cluster/raw-api.js';
+import { runTroupe, startTroupe } from '../harness/cluster/troupe-process.js';
+import { until } from '../harness/deadlines.js';
+import { dayAfterRecording, whyNoFixedTime } from '../harness/releases/fixed-time.js';
+import { unpack } from '../harness/releases/release.js';
+
+const RELEASE = '531b6ce';
+const CI = 'system:serviceaccount:shop:ci';
+const PROPOSAL = '/api/v1/namespaces/kube-system/secrets/troupe-proposed-bindings';
+
+/** Adds the ConfigMap that release 0.3.0 writes when it runs on such a cluster. */
+async function recordDenial(data: string): Promise<void> {
+  const ports = { clock: new SystemClock(), turn: new SystemTurn(), incarnation: 'test' };
+  const store = await LmdbStore.open({ ...ports, directory: path.join(data, 'store') });
+  const denial = {
+    who: CI,
+    what: 'list pods in shop',
+    why: 'no role allows it',
+    count: 3,
+    last: '2027-01-01T00:00:00Z',
+  };
+  const labels = { 'access.troupe.dev/report': 'true' };
+  const metadata = { name: 'troupe-access-report', namespace: 'kube-system', uid: 'report', labels };
+  const report = JSON.stringify({ since: denial.last, dropped: 0, refusals: [denial] });
+  const bytes = Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { report } }));
+  const token = (await store.claim('configmaps', [0], 'test')).get(0)!;
+  const key = 'kube-system/troupe-access-report';
+  await store.commit('configmaps', [{ slot: 0, token, key, expected: 0, write: { kind: 'put', bytes } }]);
+  await store.close();
+}
+
+const title = 'a cluster that enforced nothing denies at once, and proposes bindings that grant only what was denied';
+
+(whyNoFixedTime ? test.skip : test)(whyNoFixedTime ? `${title} (skipped: ${whyNoFixedTime})` : title, async (t) => {
+  const root = unpack(RELEASE, 'embedded');
+  t.teardown(() => rmSync(root, { recursive: true, force: true }));
+  const data = path.join(root, 'data');
+  await recordDenial(data);
+  const as = dayAfterRecording(RELEASE);
+  const troupe = await startTroupe(t, { data, nodes: 3, as });
+  const api = rawApi(troupe.kubeconfig, { verifyServer: false });
+  const mayCi = async (verb: string) => {
+    const spec = { user: CI, resourceAttributes: { verb, resource: 'pods', namespace: 'shop' } };
+    const review = await api('POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews', JSON.stringify({ spec }));
+    return review.body.status.allowed;
+  };
+  const listReasons = async (): Promise<string[]> =>
+    (await api('GET', '/troupe/v1/problems')).body.problems.map(({ reason }: { reason: string }) => reason);
+
+  t.false(await mayCi('list'));
+  t.true((await until(listReasons, (reasons) => reasons.includes('AccessNotReviewed'))).includes('IngressNotServed'));
+  const { stdout } = await runTroupe(['access', 'report', '--kubeconfig', troupe.kubeconfig], as);
+  t.regex(stdout, new RegExp(`^${CI} +list pods in shop +no role allows it +3 `, 'm'));
+  t.false(await mayCi('list'), 'the proposal grants nothing');
+
+  const { items } = JSON.parse(Buffer.from((await api('GET', PROPOSAL)).body.data.bindings, 'base64').toString());
+  for (const item of items) {
+    const collection = `/apis/${item.apiVersion}/namespaces/shop/${item.kind.toLowerCase()}s`;
+    t.is((await api('POST', collection, JSON.stringify(item))).status, 201);
+  }
+  t.deepEqual([await mayCi('list'), await mayCi('delete')], [true, false]);
+  await api('DELETE', PROPOSAL);
+  t.false((await listReasons()).includes('AccessNotReviewed'));
+});
