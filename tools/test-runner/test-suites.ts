@@ -12,6 +12,7 @@ const QUICK_TESTS = [
   'test/released/backup.test.ts',
   'test/released/finish-upgrade.test.ts',
   'test/released/interfaces.test.ts',
+  'test/released/migration-kills.test.ts',
   'test/released/move-in.test.ts',
   'test/released/stored-data.test.ts',
   'test/simulation/clusters.test.ts',
