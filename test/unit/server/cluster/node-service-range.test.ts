@@ -7,7 +7,6 @@ import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { resolveServiceRange, warnIfServiceRangeChanged } from '../../../../server/cluster/node-service-range.js';
 import { resolveNetworkSwitch } from '../../../../server/node/machine-network.js';
 import { UpLink } from '../../../../node-agent/node/up-link.js';
-import { BadRequestError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
