@@ -1,6 +1,5 @@
 /** Finds the faults that pods list in their status, from any client, and ends them. */
 import type { ClusterClient } from '../client/cluster-client.js';
-import { listPaged } from '../client/list-all.js';
 import { type ActivePodFault, activePodFaults } from '../schemas/chaos/active-pod-faults.js';
 import { POD_FAULTS_PATH } from '../schemas/chaos/pod-faults-api.js';
 import type { Pod } from '../schemas/meta/object.js';
@@ -16,7 +15,7 @@ export async function listPodFaults(
   nowMs: number,
 ): Promise<ListedFault[]> {
   const faults: ListedFault[] = [];
-  for await (const pod of listPaged<Pod>(client, namespace ? `/api/v1/namespaces/${namespace}/pods` : '/api/v1/pods'))
+  for await (const pod of client.listEach<Pod>(namespace ? `/api/v1/namespaces/${namespace}/pods` : '/api/v1/pods'))
     faults.push(...activePodFaults(pod, nowMs).map((fault) => ({ ...fault, pod })));
   return faults;
 }

@@ -1,5 +1,6 @@
 /** Keeps the record of one run in a ConfigMap, and deletes the oldest records of its namespace. */
-import { type Call, type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import type { Call, ClusterClient } from '../../client/cluster-client.js';
+import { ignoring } from '../../client/server-error.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { nameSuffix, type Random } from '../../runtime/process/random.js';
 import {
@@ -80,12 +81,9 @@ export class ConfigMapRecordStore implements RecordStore {
 
   async #delete({ name, uid, resourceVersion }: KubeObject['metadata'], signal: AbortSignal): Promise<void> {
     const body = { preconditions: { uid, resourceVersion } };
-    try {
-      await this.client.json('DELETE', `${this.#collection}/${name}`, { ...QUIET, signal, body });
-    } catch (error) {
-      const hasChanged = error instanceof ServerError && [404, 409].includes(error.status.code ?? 0);
-      if (!hasChanged) throw error;
-    }
+    await this.client
+      .json('DELETE', `${this.#collection}/${name}`, { ...QUIET, signal, body })
+      .catch(ignoring(404, 409));
   }
 }
 

@@ -13,10 +13,8 @@ import {
   objectsOf,
   requiredEntries,
 } from '../../simulator/rehearsal/model/cluster-copy.js';
-import { listObjects } from './list-objects.js';
 import { annotate } from './sanitizer.js';
 
-const JSON_TYPE = 'application/json';
 const MANUAL_SLICES = { labelSelector: 'endpointslice.kubernetes.io/managed-by!=endpointslice-controller.k8s.io' };
 
 export const keysOf = (object: KubeObject): string[] =>
@@ -30,7 +28,7 @@ export async function markMissingKeys(client: ClusterClient, copy: ClusterCopy):
     if (!entries) continue;
     const { namespace, name } = copied.metadata;
     const where = pathOf(kindByType('configmaps')!, namespace);
-    for await (const whole of listObjects(client, where, JSON_TYPE, { fieldSelector: `metadata.name=${name}` })) {
+    for await (const whole of client.listEach(where, { fieldSelector: `metadata.name=${name}` })) {
       const keys = new Set(keysOf(whole));
       const missing = new Set(entries.map(({ key }) => key).filter((key) => !keys.has(key)));
       if (missing.size > 0) annotate(copied, { [MISSING_KEYS]: [...missing].join(',') });
@@ -55,7 +53,7 @@ export async function markManualEndpoints(
   const pods = new Map(services.map((service) => [keyOfObject(service), new Set<string>()]));
   const where = pathOf(kindByType('endpointslices.discovery.k8s.io')!, undefined);
   try {
-    for await (const slice of listObjects(client, where, JSON_TYPE, MANUAL_SLICES)) {
+    for await (const slice of client.listEach(where, MANUAL_SLICES)) {
       const { namespace, labels } = slice.metadata;
       const ofService = pods.get(keyOf(namespace, labels?.['kubernetes.io/service-name'] ?? ''));
       const addresses = ((slice['endpoints'] ?? []) as IEndpoint[]).flatMap((endpoint) => endpoint.addresses);

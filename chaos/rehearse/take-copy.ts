@@ -1,6 +1,7 @@
 /** Copies a cluster with list requests only. It never requests Secrets. */
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { pathOf } from '../../client/resource-types.js';
+import { hasCode } from '../../client/server-error.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { kindByType } from '../../schemas/kind-registry.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -9,7 +10,7 @@ import { formatTime, parseTime } from '../../schemas/meta/time.js';
 import { exampleDisplayPath } from '../../server/process/installation.js';
 import { type ClusterCopy, isAdmissionType, OPTIONAL_TYPES } from '../../simulator/rehearsal/model/cluster-copy.js';
 import { COPIED_FIELDS } from './copied-fields.js';
-import { listObjects, METADATA_ONLY } from './list-objects.js';
+import { METADATA_ONLY } from './metadata-only.js';
 import { markManualEndpoints, markMissingKeys, recordAddresses } from './mark-references.js';
 import { Sanitizer } from './sanitizer.js';
 
@@ -73,9 +74,9 @@ async function* listServed(
 ): AsyncGenerator<KubeObject> {
   for (const version of [definition.version, 'v1beta1', 'v1alpha1'])
     try {
-      yield* listObjects(client, pathOf({ ...definition, version }, undefined), accept);
+      yield* client.listEach(pathOf({ ...definition, version }, undefined), {}, { accept });
       return;
     } catch (error) {
-      if (!(isAdmissionType(definition.type) && error instanceof ServerError && error.status.code === 404)) throw error;
+      if (!(isAdmissionType(definition.type) && hasCode(error, 404))) throw error;
     }
 }

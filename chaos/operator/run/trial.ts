@@ -2,7 +2,8 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient } from '../../../client/cluster-client.js';
+import { ignoring } from '../../../client/server-error.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { nameOf, Story } from '../../../simulator/extension/findings/story.js';
 import { ApiProxy } from '../../test-cluster/proxy/api-proxy.js';
@@ -182,9 +183,7 @@ export class Trial {
     for (const [where, lock] of this.recorder.locks)
       await this.client
         .json('PATCH', where, { body: releaseOf(lock), contentType: 'application/merge-patch+json' })
-        .catch((error: unknown) => {
-          if (!(error instanceof ServerError && error.status.code === 404)) throw error;
-        });
+        .catch(ignoring(404));
   }
 }
 

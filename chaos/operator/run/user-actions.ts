@@ -1,14 +1,16 @@
 /** Does to a cluster what a scenario's user does. Each function throws a one-line Error if the API server refuses. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { ClusterClient } from '../../../client/cluster-client.js';
 import { pathOf } from '../../../client/resource-types.js';
+import { hasCode } from '../../../client/server-error.js';
 import type { ApiObject } from '../../../client/session.js';
+import { ForegroundClock, pollUntil } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Target } from '../scenario/scenario.js';
 import type { ClusterMirror } from './cluster-mirror.js';
 
 const NAMESPACE = 'default';
 const ESTABLISHED_MS_MAX = 15_000;
+const POLL_MS = 20;
 const FIRST_KINDS = ['CustomResourceDefinition', 'Namespace'];
 
 interface Cluster {
@@ -32,17 +34,17 @@ export async function applyObjects(cluster: Cluster, objects: readonly ApiObject
 }
 
 async function untilServed(mirror: ClusterMirror, isServed: (types: ClusterMirror['types']) => boolean): Promise<void> {
-  for (const endMs = performance.now() + ESTABLISHED_MS_MAX; performance.now() < endMs; await sleep(20)) {
+  await pollUntil(new ForegroundClock(), { deadlineMs: ESTABLISHED_MS_MAX, intervalMs: POLL_MS }, async () => {
     await mirror.update();
-    if (isServed(mirror.types)) return;
-  }
+    return isServed(mirror.types);
+  });
 }
 
 async function applyObject({ client, mirror }: Cluster, object: ApiObject): Promise<boolean> {
   const { apiVersion, kind, metadata } = object;
   await untilServed(mirror, (types) => !!types.find(apiVersion, kind));
   const where = pathOf(mirror.types.requireForObject(apiVersion, kind), metadata.namespace ?? NAMESPACE, metadata.name);
-  const isNew = !(await exists(client, where));
+  const isNew = !(await client.find(where));
   const body = { ...object, metadata: { ...metadata, resourceVersion: undefined, managedFields: undefined } };
   const query = { fieldManager: 'troupe-chaos', force: 'true', fieldValidation: 'Strict' };
   await client.json('PATCH', where, { query, body, contentType: 'application/apply-patch+yaml' }).catch(adviseSetup);
@@ -50,16 +52,9 @@ async function applyObject({ client, mirror }: Cluster, object: ApiObject): Prom
 }
 
 function adviseSetup(error: unknown): never {
-  if (!(error instanceof ServerError && error.status.code === 404)) throw error;
+  if (!hasCode(error, 404)) throw error;
   throw new Error(`${error.message}. Create it in a scenario's \`setup\``, { cause: error });
 }
-
-const exists = (client: ClusterClient, where: string): Promise<boolean> =>
-  client.get(where).then(
-    () => true,
-    (error: unknown) =>
-      error instanceof ServerError && error.status.code === 404 ? false : Promise.reject(error as Error),
-  );
 
 /** Returns the objects as they were. */
 export async function deleteObjects({ client, mirror }: Cluster, targets: readonly Target[]): Promise<KubeObject[]> {

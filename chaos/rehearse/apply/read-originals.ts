@@ -6,7 +6,6 @@ import { kindByType, kindOfObject } from '../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import { keyOf, type KubeObject } from '../../../schemas/meta/object.js';
 import { originalIdOf, type Source } from '../source.js';
-import { listObjects } from '../list-objects.js';
 import { listUsedNames } from './pod-remarks.js';
 
 const UNREADABLE = [400, 403, 404, 405];
@@ -24,7 +23,7 @@ export async function readOriginals(
     if (originals.has(id) || id.startsWith('secrets ')) return;
     try {
       let found: KubeObject | undefined;
-      for await (const object of listObjects(client, pathOf(type, namespace), 'application/json', {
+      for await (const object of client.listEach(pathOf(type, namespace), {
         fieldSelector: `metadata.name=${name}`,
       }))
         if (object.metadata.name === name) found = object;

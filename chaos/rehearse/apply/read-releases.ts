@@ -6,7 +6,7 @@ import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { ClusterCopy } from '../../../simulator/rehearsal/model/cluster-copy.js';
 import { type ReleaseObjects, typeNameOf } from '../source.js';
-import { listObjects, METADATA_ONLY } from '../list-objects.js';
+import { METADATA_ONLY } from '../metadata-only.js';
 
 /** Helm adds this label to every object of a release. */
 const INSTALLED_BY_HELM = { labelSelector: 'app.kubernetes.io/managed-by=Helm' };
@@ -47,7 +47,9 @@ export async function readReleaseObjects(client: ClusterClient, copy: ClusterCop
     // Such a type has no objects, and a request would install it.
     if (stored && bundleNameOf(type.group, type.kind) && !stored.has(typeNameOf(type))) continue;
     try {
-      for await (const { metadata } of listObjects(client, pathOf(type, undefined), METADATA_ONLY, INSTALLED_BY_HELM)) {
+      for await (const { metadata } of client.listEach(pathOf(type, undefined), INSTALLED_BY_HELM, {
+        accept: METADATA_ONLY,
+      })) {
         if (objects.length === OBJECTS_MAX)
           return { objects, unlisted: [...unlisted, `those beyond ${OBJECTS_MAX} objects`] };
         objects.push({ apiVersion: apiVersionOf(type), kind: type.kind, metadata: { ...metadata, managedFields: [] } });

@@ -4,8 +4,6 @@ import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import { findObject } from '../../../client/find-object.js';
-import { listAll } from '../../../client/list-all.js';
 import { ensureInstallation, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import {
   assertSameTarget,
@@ -68,11 +66,11 @@ const EMPTY: ClusterHistory = { snapshots: [], newest: undefined, move: undefine
 export async function enable(options: EnableOptions): Promise<void> {
   const cluster = requireOwnCluster(options);
   await withOwnClient(cluster, async (client) => {
-    const before = await findObject<BackupPolicy>(client, POLICY_PATH);
+    const before = await client.find<BackupPolicy>(POLICY_PATH);
     if (before) assertSavesCluster(cluster);
     const access = await chooseAccess(client, before, options);
     assertSafePlaces(cluster, access.target, path.resolve(options.recoveryFile));
-    const sites = (options.excludeSite ?? options.limitSite) ? await listAll(client, '/apis/troupe.dev/v1/sites') : [];
+    const sites = (options.excludeSite ?? options.limitSite) ? await client.list('/apis/troupe.dev/v1/sites') : [];
     const changes = policyChanges(
       options,
       before?.spec.sites ?? [],
@@ -159,7 +157,7 @@ async function chooseAccess(
   const target = policy?.spec.target ?? saved?.target ?? options.target;
   if (target === undefined)
     throw new Error('specify the target: /DIRECTORY, s3:https://HOST/BUCKET or sftp:USER@HOST:/DIRECTORY');
-  const secret = await findObject<Secret>(client, SECRET_PATH);
+  const secret = await client.find<Secret>(SECRET_PATH);
   const stored = secret?.data?.[RECOVERY_KEY] ? readTargetAccess(target, secret) : undefined;
   if (saved && saved.cluster !== cluster)
     throw new Error(

@@ -1,12 +1,12 @@
 /** `troupe backup list` without a claim. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { ignoring } from '../../../client/server-error.js';
 import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
 import type { CoverageState, InventoryItem } from '../../../schemas/backups/inventory.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { columnsOf } from '../../../server/process/table.js';
 import { describeGaps } from '../../../features/backups/client/cluster/describe-gaps.js';
 import { describePolicy } from './describe-policy.js';
-import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
 import { cellsOf } from '../../../features/backups/client/target/list-snapshots.js';
 import { type ListedClaim, readBackups } from '../../../features/backups/client/cluster/read-backups.js';
 import { readInventory } from '../../../features/backups/client/cluster/read-inventory.js';
@@ -29,7 +29,7 @@ const STATUSES: Readonly<Record<CoverageState, string>> = {
 
 /** A user who may not list all namespaces gets that of the kubeconfig's context. */
 export async function listClaims(client: ClusterClient, { namespace, output }: ListOptions): Promise<void> {
-  const backups = await readBackups(client, namespace).catch(namespace === undefined ? ignoreCodes(403) : undefined);
+  const backups = await readBackups(client, namespace).catch(namespace === undefined ? ignoring(403) : undefined);
   if (!backups) return listClaims(client, { namespace: client.namespace || 'default', output });
   const { policy } = backups;
   const claims = backups.claims.filter(({ claim }) => !isHostPathRecord(claim));

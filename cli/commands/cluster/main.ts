@@ -1,6 +1,7 @@
 /** `troupe cluster`: grows and shrinks a distributed cluster on this machine. */
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { findCluster } from '../../../client/find-cluster.js';
+import { ignoring } from '../../../client/server-error.js';
 import type { MembershipChange, MembershipResult } from '../../../fleet/distributed/membership.js';
 import { type DistributedStatus, readStatus } from '../../../fleet/distributed/status-file.js';
 import { requestChange } from '../../../fleet/distributed/supervisor-bus.js';
@@ -18,7 +19,6 @@ import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { describeCluster } from '../../cluster/describe-clusters.js';
 import { requireLocal } from '../../cluster/require-cluster.js';
-import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
 import { readDeleted } from '../../cluster/deleted-volumes.js';
 
 type Kind = MembershipChange['kind'];
@@ -114,9 +114,7 @@ function assertReachable(name: string, { parts, faults }: Cluster): void {
 async function deleteClaims(claims: readonly string[], node: string, client: ClusterClient): Promise<void> {
   for (const claim of claims) {
     const [namespace, name] = claim.split('/');
-    await client
-      .json('DELETE', `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`)
-      .catch(ignoreCodes(404));
+    await client.json('DELETE', `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`).catch(ignoring(404));
   }
   // Only the node's agent can release the volumes. A retained one stays.
   await pollUntil(

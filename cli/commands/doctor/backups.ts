@@ -1,15 +1,15 @@
 /** Reports backups that have stopped, and what workloads need and no backup has. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
+import { ignoring } from '../../../client/server-error.js';
 import type { BackupPolicy } from '../../../schemas/backups/backup-policy.js';
 import { isAtRisk, labelOf } from '../../../schemas/backups/inventory.js';
 import { bad, type Finding, summarizeNames, warn } from '../../../schemas/findings/finding.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
 import { type Backups, readBackups } from '../../../features/backups/client/cluster/read-backups.js';
 import { readInventory } from '../../../features/backups/client/cluster/read-inventory.js';
 
 export async function backupFindings(client: ClusterClient): Promise<Finding[]> {
-  const backups = await readBackups(client).catch(ignoreCodes(403, 404));
+  const backups = await readBackups(client).catch(ignoring(403, 404));
   if (!backups) return [];
   const stopped = backups.policy ? findStoppedBackups(backups.policy) : [];
   return [...stopped, ...(await findMissingData(client, backups))];

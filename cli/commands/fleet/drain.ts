@@ -1,7 +1,8 @@
 /** `troupe machines drain`, and the moves of its flag `--move-volumes`. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isEphemeral } from '../../../actors/controllers/storage/claim-note.js';
 import type { ClusterClient } from '../../../client/cluster-client.js';
+import { hasCode, ignoring } from '../../../client/server-error.js';
+import { waitFor } from '../../../client/wait-for.js';
 import { moveClaim } from '../../../features/backups/client/volumes/move-claim.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
 import { type DrainOptions, drainMachine } from '../../../fleet/maintenance/drain-machine.js';
@@ -16,7 +17,7 @@ import {
 import { evictionOf, isUnmanaged } from '../../../schemas/workloads/drain-rules.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { activeTransfers, followTransfer } from '../../../features/backups/client/cluster/follow-request.js';
-import { ignoreCodes, listItems } from '../../../features/backups/client/cluster/list-items.js';
+import { listItems } from '../../../features/backups/client/cluster/list-items.js';
 import { type ClaimGroup, groupByPods, NodeChooser } from '../../../features/backups/client/cluster/node-chooser.js';
 import { readLocalClaims } from '../../../fleet/maintenance/local-claims.js';
 
@@ -90,13 +91,12 @@ async function planMoves(
 async function awaitBudgets(client: ClusterClient, pods: readonly Pod[]): Promise<void> {
   for (const pod of pods) {
     const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/eviction`;
-    const tryEviction = () =>
+    const tryEviction = (): Promise<unknown> =>
       client
         .json('POST', path, { body: evictionOf(pod), query: { dryRun: 'All' }, retry: 'never' })
-        .catch(ignoreCodes(404, 409));
-    while (!(await tryEviction().then(() => true, ignoreCodes(429)))) {
-      stderr.line(`  waiting for the PodDisruptionBudget of ${keyOfObject(pod)}`);
-      await sleep(BUDGET_POLL_MS);
-    }
+        .catch(ignoring(404, 409));
+    const tolerates = (error: Error): boolean => hasCode(error, 429);
+    const onProgress = (): void => void stderr.line(`  waiting for the PodDisruptionBudget of ${keyOfObject(pod)}`);
+    await waitFor({ deadlineMs: Infinity, intervalMs: BUDGET_POLL_MS, tolerates, onProgress, quietMs: 0 }, tryEviction);
   }
 }

@@ -3,6 +3,7 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { requireDefaultDirectory } from '../../../client/find-cluster.js';
+import { acrossOutage } from '../../../client/outage.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import {
   ensureInstallation,
@@ -14,7 +15,6 @@ import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
-import { retryRequests } from '../../../client/retry-requests.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { flushTreeSync } from '../../../runtime/process/atomic-file.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
@@ -85,10 +85,10 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   await workloads.restoreAdmittedHostPaths(restorer);
   if (isRepeated || !cluster.fleet) await ensureRunning(cluster, options);
   await withOwnClient(cluster, async (client) => {
-    const { spec } = await retryRequests(() => requirePolicy(client));
+    const { spec } = await acrossOutage(() => requirePolicy(client));
     const isResumed = spec.installation === ensureInstallation(cluster, new SystemRandom());
     if (!isResumed)
-      await retryRequests(async () => {
+      await acrossOutage(async () => {
         await patchPolicy(client, { suspend: true, target: access.target });
         await writeSecret(client, access);
         await concludeSourceRun(client, readJournal(cluster)!);

@@ -1,6 +1,5 @@
 /** `troupe restore --namespace`: brings one namespace back into the running cluster. Safe to repeat. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
-import { findObject } from '../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../client/resource-types.js';
 import { withClient } from '../../../client/with-client.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
@@ -141,7 +140,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
 
 /** Returns the annotation of an unfinished restore. Throws if the namespace is in use. */
 async function inspectNamespace(client: ClusterClient, name: string, isCopy: boolean): Promise<string | undefined> {
-  const metadata = (await findObject(client, `/api/v1/namespaces/${name}`))?.metadata;
+  const metadata = (await client.find(`/api/v1/namespaces/${name}`))?.metadata;
   if (metadata?.deletionTimestamp) throw new Error(`namespace ${name} is being deleted: wait until it is gone`);
   if (!metadata || metadata.annotations?.[RESTORING]) return metadata?.annotations?.[RESTORING];
   for (const { type } of await findStoredTypes(client, features)) {

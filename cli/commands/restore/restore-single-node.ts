@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { existsSync, realpathSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { DATA_DIRECTORY, findCluster, requireDefaultDirectory } from '../../../client/find-cluster.js';
-import { listAll } from '../../../client/list-all.js';
 import { renewInstallation, statePath } from '../../../features/backups/cluster/local-cluster.js';
 import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
@@ -135,7 +134,7 @@ export async function startRestored(data: string): Promise<void> {
   if (!runsContainers(runningCluster(data)?.runtime)) return;
   const own = await findOwnNodeName({ data });
   await withOwnClient({ data }, async (client) => {
-    for (const { metadata } of await listAll(client, NODES))
+    for (const { metadata } of await client.list(NODES))
       if (metadata.name !== own) await removeNode(client, metadata.name);
   });
 }

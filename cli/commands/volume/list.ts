@@ -1,5 +1,6 @@
 /** `troupe volume list`. */
-import { type ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { hasCode } from '../../../client/server-error.js';
 import { withClient } from '../../../client/with-client.js';
 import { describeDeletion } from '../../../schemas/kinds/storage/deletion-reasons.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
@@ -105,9 +106,9 @@ async function readSizes(client: ClusterClient, namespace: string | undefined): 
 async function readClaims(client: ClusterClient, namespace: string | undefined): Promise<PersistentVolumeClaim[]> {
   const scope = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
   try {
-    return (await client.get<{ items: PersistentVolumeClaim[] }>(`/api/v1${scope}/persistentvolumeclaims`)).items;
+    return await client.list<PersistentVolumeClaim>(`/api/v1${scope}/persistentvolumeclaims`);
   } catch (error) {
-    if (namespace || !(error instanceof ServerError) || error.status.code !== 403) throw error;
+    if (namespace || !hasCode(error, 403)) throw error;
     return readClaims(client, client.namespace || 'default');
   }
 }

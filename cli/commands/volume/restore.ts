@@ -1,11 +1,11 @@
 /** `troupe volume restore`. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { ignoring } from '../../../client/server-error.js';
 import { withClient } from '../../../client/with-client.js';
 import type { TransferClaim, TransferVolume, VolumeTransferSpec } from '../../../schemas/backups/volume-transfer.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { runTransfer } from '../../../features/backups/client/cluster/follow-request.js';
-import { ignoreCodes } from '../../../features/backups/client/cluster/list-items.js';
 import { parseClaim } from '../../../features/backups/client/cluster/parse-claim.js';
 import { acceptPlan } from '../../../features/backups/client/cluster/policy-plan.js';
 import { readBackups } from '../../../features/backups/client/cluster/read-backups.js';
@@ -38,7 +38,7 @@ export async function restoreVolumes(keys: readonly string[], options: RestoreOp
   const names = named.map(({ name }) => name);
   await withClient(options, async (client) => {
     // A script may have only the permission to create VolumeTransfers. The controller then chooses the snapshots.
-    const backups = await readBackups(client, namespace).catch(options.dryRun ? undefined : ignoreCodes(403));
+    const backups = await readBackups(client, namespace).catch(options.dryRun ? undefined : ignoring(403));
     const sources = backups && (await chooseSources(client, backups, namespace, names, options));
     if (sources && !(await showPlan(client, namespace, sources, options))) return;
     for (const source of sources ?? []) await listSource(client, namespace, source);

@@ -1,6 +1,5 @@
 /** `troupe volume undelete`: creates the claim again as the user, and waits until it is bound. Safe to repeat. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { findObject } from '../../../client/find-object.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import { withClient } from '../../../client/with-client.js';
 import { HUB_ONLY_ANNOTATION } from '../../../schemas/federation/federated-namespace.js';
 import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
@@ -30,7 +29,7 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
     const { node, namespace, claim, volume } = deleted;
     const claims = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
     const path = `${claims}/${claim}`;
-    const existing = await findObject<PersistentVolumeClaim>(client, path);
+    const existing = await client.find<PersistentVolumeClaim>(path);
     if (existing && (existing.metadata.deletionTimestamp || existing.spec.volumeName !== undeletedName(volume)))
       throw new Error(
         `cannot undelete ${key}: a claim of that name exists. Scale its workload to 0, run \`${followUpLine('k', ['delete', 'pvc', '-n', namespace, claim])}\`, and repeat this command with --volume ${volume}${recreationAdviceOf(existing)}`,
@@ -39,7 +38,7 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
     if (deleted.isFromDeletedNamespace) {
       if (
         !(options.fromDeletedNamespace || deleted.isUnknown) ||
-        !(await findObject(client, `/api/v1/namespaces/${namespace}`))
+        !(await client.find(`/api/v1/namespaces/${namespace}`))
       )
         throw new Error(
           `cannot undelete ${key}: it is from a deleted namespace. Create the namespace ${namespace} if it is missing, and use --from-deleted-namespace to give the data to its users`,
@@ -55,14 +54,12 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
         body: { metadata: { managedFields } },
         contentType: 'application/merge-patch+json',
       });
-    const deadlineMs = performance.now() + options.timeout;
-    while ((await client.get<PersistentVolumeClaim>(path)).status?.phase !== 'Bound') {
-      if (performance.now() > deadlineMs)
-        throw new Error(
-          `timed out waiting for ${key} to be bound. The cluster keeps trying; see \`kubectl describe pvc -n ${namespace} ${claim}\``,
-        );
-      await sleep(POLL_MS);
-    }
+    const timeoutMessage = (): string =>
+      `timed out waiting for ${key} to be bound. The cluster keeps trying; see \`kubectl describe pvc -n ${namespace} ${claim}\``;
+    await waitFor({ deadlineMs: options.timeout, intervalMs: POLL_MS, timeoutMessage }, async () => {
+      const { status } = await client.get<PersistentVolumeClaim>(path);
+      return status?.phase === 'Bound' ? undefined : new Pending();
+    });
     stdout.line(`Undeleted ${key} on node ${node}.`);
   });
 }

@@ -2,7 +2,6 @@
 import path from 'node:path';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import type { ClusterFlags } from '../../../client/find-cluster.js';
-import { findObject } from '../../../client/find-object.js';
 import {
   BACKUP_API_VERSION,
   BACKUP_NAMESPACE,
@@ -40,14 +39,14 @@ async function withClient<T>(flags: ClusterFlags, work: Work<T>): Promise<T> {
 }
 
 export async function requirePolicy(client: ClusterClient): Promise<BackupPolicy> {
-  const policy = await findObject<BackupPolicy>(client, POLICY_PATH);
+  const policy = await client.find<BackupPolicy>(POLICY_PATH);
   if (!policy) throw new Error('backups are not enabled: run `troupe backup enable`');
   return policy;
 }
 
 export async function readPolicy(client: ClusterClient): Promise<{ policy: BackupPolicy; access: TargetAccess }> {
   const policy = await requirePolicy(client);
-  return { policy, access: readTargetAccess(policy.spec.target, await findObject<Secret>(client, SECRET_PATH)) };
+  return { policy, access: readTargetAccess(policy.spec.target, await client.find<Secret>(SECRET_PATH)) };
 }
 
 /** `restic` is for the cluster's repository. */

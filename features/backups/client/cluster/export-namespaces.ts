@@ -2,7 +2,6 @@
 import { appendFileSync } from 'node:fs';
 import path from 'node:path';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
-import { listAll, listPaged } from '../../../../client/list-all.js';
 import { pathOf, type ResourceType, ResourceTypes } from '../../../../client/resource-types.js';
 import type { Feature } from '../../../feature.js';
 import { requirePolicy } from '../../cluster/stored-policy.js';
@@ -16,6 +15,7 @@ import { directoryOfVolume } from '../../../../schemas/kinds/storage/directory-v
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject, PersistentVolume } from '../../../../schemas/meta/object.js';
 import { isContent, isSettled } from '../objects/restored-objects.js';
+import { SMALL_PAGES } from './list-items.js';
 
 export async function exportNamespaces(
   client: ClusterClient,
@@ -29,14 +29,14 @@ export async function exportNamespaces(
   };
   const namespaces = new Map<string, KubeObject>();
   const unlisted: string[] = [];
-  for await (const item of listPaged(client, '/api/v1/namespaces')) {
+  for await (const item of client.listEach('/api/v1/namespaces')) {
     namespaces.set(item.metadata.name, item);
     append(item.metadata.name, { ...item, apiVersion: 'v1', kind: 'Namespace' });
   }
   const types = await findStoredTypes(client, features);
   for (const { type, hasWebhook } of types)
     try {
-      for await (const item of listPaged(client, pathOf(type, undefined)))
+      for await (const item of client.listEach(pathOf(type, undefined), {}, SMALL_PAGES))
         if (namespaces.has(item.metadata.namespace!))
           append(item.metadata.namespace!, { ...item, apiVersion: apiVersionOf(type), kind: type.kind });
     } catch (error) {
@@ -45,7 +45,7 @@ export async function exportNamespaces(
       unlisted.push(nameOf(type));
     }
   const isInstalled = types.some(({ type }) => type.group === BACKUP_GROUP);
-  const all = await listAll<PersistentVolume>(client, '/api/v1/persistentvolumes');
+  const all = await client.list<PersistentVolume>('/api/v1/persistentvolumes');
   const volumes = all.filter((one) => one.status?.phase === 'Released' || !directoryOfVolume(one));
   const policy = isInstalled ? await requirePolicy(client) : undefined;
   const details = Array.from(namespaces, ([name, namespace]) => ({
@@ -66,16 +66,17 @@ export async function findStoredTypes(
   features: readonly Feature[],
 ): Promise<{ type: ResourceType; hasWebhook: boolean }[]> {
   const installed = new Map<string, { version: string | undefined; hasWebhook: boolean }>();
-  for await (const { metadata, spec } of listPaged<CustomResourceDefinition>(
-    client,
+  for await (const { metadata, spec } of client.listEach<CustomResourceDefinition>(
     `/apis/apiextensions.k8s.io/v1/customresourcedefinitions?${STORED_ONLY}`,
+    {},
+    SMALL_PAGES,
   ))
     installed.set(metadata.name, {
       version: spec.versions.find(({ storage }) => storage)?.name,
       hasWebhook: spec.conversion?.strategy === 'Webhook',
     });
   const bundled = bundlesWith(features.flatMap(({ definitions }) => definitions ?? [])).flatMap(({ names }) => names);
-  const services = await listAll(client, '/apis/apiregistration.k8s.io/v1/apiservices');
+  const services = await client.list('/apis/apiregistration.k8s.io/v1/apiservices');
   const isStored = (type: ResourceType) =>
     type.namespaced &&
     ['list', 'create'].every((verb) => type.verbs.includes(verb)) &&

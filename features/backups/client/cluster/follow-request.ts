@@ -1,23 +1,24 @@
 /** Creates a BackupRun or a VolumeTransfer, and shows its progress until it ends. */
 import { isDeepStrictEqual } from 'node:util';
-import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
-import { retryRequests } from '../../../../client/retry-requests.js';
-import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
+import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { acrossOutage } from '../../../../client/outage.js';
+import { hasCode, ignoring } from '../../../../client/server-error.js';
+import { Pending, waitFor } from '../../../../client/wait-for.js';
+import { type Clock, SystemClock } from '../../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type Backup, hasEnded } from '../../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../../schemas/backups/backup-policy.js';
 import type { VolumeTransfer, VolumeTransferSpec } from '../../../../schemas/backups/volume-transfer.js';
 import { followUpLine } from '../../../../server/process/command-line.js';
 import { stderr } from '../../../../server/process/terminal.js';
-import { ignoreCodes, listItems } from './list-items.js';
+import { listItems } from './list-items.js';
 import { backupPath } from './read-backups.js';
 
 type Request = Backup | VolumeTransfer;
 
-const clock = new ForegroundClock();
 const POLL_MS = 250;
-/** Five minutes, in which a machine can reboot. */
-const FAILED_POLLS_MAX = 1_200;
+/** A machine can reboot in this time. */
+const OUTAGE_MS = 300_000;
 /** How soon a line is printed that differs from the last only in its numbers, or not at all. */
 const PROGRESS_GAP_MS = 3_000;
 const REMINDER_MS = 30_000;
@@ -38,12 +39,12 @@ export async function createRequest<T extends Request>(
   const create = async (): Promise<T> => {
     // The client's own retries are silent, and take half a minute while the store is full.
     const created = client.json<T>('POST', path, { body, retry: 'throttled' }).catch((error: Error) => {
-      if (error instanceof ServerError && error.status.code === 503) show(`Retrying: ${error.message}`);
+      if (hasCode(error, 503)) show(`Retrying: ${error.message}`);
       throw error;
     });
-    return (await created.catch(ignoreCodes(409))) ?? client.get<T>(`${path}/${name}`);
+    return (await created.catch(ignoring(409))) ?? client.get<T>(`${path}/${name}`);
   };
-  return retryRequests(create).catch((error: Error) => {
+  return acrossOutage(create).catch((error: Error) => {
     if (prefix !== 'restore' || !error.message.includes(`namespaces "${namespace}" not found`)) throw error;
     throw new Error(
       `namespace ${namespace} does not exist: restore it with its volumes by running \`${followUpLine('restore', ['--namespace', namespace])}\``,
@@ -56,35 +57,37 @@ export async function followRequest<T extends Request>(
   client: Pick<ClusterClient, 'get'>,
   { kind, metadata: { namespace = '', name } }: T,
   operation: string,
-  pause: (ms: number) => Promise<void> = (ms) => sleep(clock, ms),
+  clock?: Clock,
 ): Promise<T> {
   const command = (verb: string) => `\`${followUpLine('k', [verb, kind.toLowerCase(), name, '-n', namespace])}\``;
   stderr.line(`Waiting for ${operation}. Ctrl-C does not cancel it, but ${command('delete')} does.`);
   const show = progressPrinter();
-  for (let failures = 0; ; await pause(POLL_MS)) {
-    const found = await client
-      .get<T>(`${backupPath(`${kind.toLowerCase()}s`, namespace)}/${name}`)
-      .catch((error: Error) => error);
-    if (found instanceof Error) {
-      const code = found instanceof ServerError ? found.status.code : undefined;
-      if (found instanceof ServerError && code === 404 && found.message.includes(name))
-        throw new Error(
-          `cannot follow ${operation}: its ${kind} was deleted, which cancels it unless it was finishing`,
-        );
-      if (code === 401 || code === 403 || ++failures > FAILED_POLLS_MAX)
-        throw new Error(`cannot follow ${operation}, which continues: ${found.message}. See ${command('get')}`);
-      show('Waiting for the API server');
-      continue;
-    }
-    failures = 0;
-    const { phase, message = 'Waiting for the controller' } = found.status ?? {};
-    if (phase === 'Complete') return found;
-    if (phase === 'Failed') throw new Error(`${operation} failed: ${message}`);
-    show(phase === 'Undoing' ? `Undoing: ${message}` : message);
-  }
+  const isDeleted = (error: Error): boolean => hasCode(error, 404) && error.message.includes(name);
+  const tolerates = (error: Error): boolean => !isDeleted(error) && !hasCode(error, 401, 403);
+  const noteOutage = (error: Error): never => {
+    if (tolerates(error)) show('Waiting for the API server');
+    throw error;
+  };
+  const check = async (): Promise<T | Pending> => {
+    const found = await client.get<T>(`${backupPath(`${kind.toLowerCase()}s`, namespace)}/${name}`).catch(noteOutage);
+    if (hasEnded(found)) return found;
+    show(found.status?.phase === 'Undoing' ? `Undoing: ${messageOf(found)}` : messageOf(found));
+    return new Pending();
+  };
+  const wait = { deadlineMs: Infinity, intervalMs: POLL_MS, tolerates, toleranceMs: OUTAGE_MS, clock };
+  const ended = await waitFor(wait, check).catch((error: Error) => {
+    if (isDeleted(error))
+      throw new Error(`cannot follow ${operation}: its ${kind} was deleted, which cancels it unless it was finishing`);
+    throw new Error(`cannot follow ${operation}, which continues: ${error.message}. See ${command('get')}`);
+  });
+  if (ended.status?.phase === 'Failed') throw new Error(`${operation} failed: ${messageOf(ended)}`);
+  return ended;
 }
 
+const messageOf = ({ status }: Request): string => status?.message ?? 'Waiting for the controller';
+
 export function progressPrinter(): (text: string) => void {
+  const clock = new SystemClock();
   const startMs = clock.monotonic();
   const stepOf = (text: string) => text.replace(/\d+/g, '');
   let shown = { text: '', atMs: 0 };

@@ -1,6 +1,7 @@
 /** Pins to this machine's node what was pinned to a lost one. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { retryRequests } from '../../../../client/retry-requests.js';
+import { acrossOutage } from '../../../../client/outage.js';
+import { ignoring } from '../../../../client/server-error.js';
 import { WORKLOAD_TYPES } from '../../../../schemas/backups/inventory.js';
 import { hostPathsOf, isTopWorkload, pinnedNodeOf, podSpecOf } from '../../../../schemas/backups/workload-needs.js';
 import { controllerOf, type KubeObject, type PodSpec } from '../../../../schemas/meta/object.js';
@@ -8,7 +9,6 @@ import { isFinishedJob } from '../../../../schemas/stacks/service-actions.js';
 import { messageInAdvice } from '../../../../schemas/text/advice-text.js';
 import { truncate } from '../../../../schemas/text/truncate.js';
 import { stderr } from '../../../../server/process/terminal.js';
-import { ignoreCodes } from './list-items.js';
 import { selectRestored } from '../objects/restored-objects.js';
 import { listWorkloads } from './read-inventory.js';
 import { tryPod } from './try-pod.js';
@@ -46,7 +46,7 @@ const labelOf = ({ kind, metadata }: KubeObject): string => `${metadata.namespac
 function patchPins(client: ClusterClient, object: KubeObject, spec: Pins): Promise<unknown> {
   const template = { spec: { template: { spec } } };
   const body = object.kind === 'CronJob' ? { spec: { jobTemplate: template } } : template;
-  return retryRequests(() =>
+  return acrossOutage(() =>
     client.json('PATCH', pathOf(object), { body, contentType: 'application/merge-patch+json' }),
   );
 }
@@ -72,7 +72,7 @@ export async function movePins(client: ClusterClient, lost: readonly string[], n
   for (const { object } of pinned.filter(
     (one) => one.object.kind === 'Pod' && controllerOf(one.object)?.kind === 'StatefulSet',
   ))
-    await retryRequests(() => client.json('DELETE', pathOf(object), {})).catch(ignoreCodes(404));
+    await acrossOutage(() => client.remove(pathOf(object)));
   return stuck;
 }
 
@@ -110,8 +110,8 @@ export async function recreatePods(
     const spec = { ...draft['spec'], ...movedPins(draft['spec'], (one) => lost.includes(one), node), nodeName };
     const body = { ...draft, metadata: { name, labels, annotations }, spec };
     await tryPod(client, namespace!, body)
-      .then(() => retryRequests(() => client.json('POST', `/api/v1/namespaces/${namespace}/pods`, { body })))
-      .catch(ignoreCodes(409))
+      .then(() => acrossOutage(() => client.json('POST', `/api/v1/namespaces/${namespace}/pods`, { body })))
+      .catch(ignoring(409))
       .catch(({ message }: Error) =>
         refused.push(`${namespace}/Pod/${name} went with its node: ${messageInAdvice(message)}. Apply it again.`),
       );

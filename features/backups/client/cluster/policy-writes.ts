@@ -1,7 +1,6 @@
 /** Writes the BackupPolicy, its status and its Secret. */
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { findObject } from '../../../../client/find-object.js';
 import { POLICY_PATH, requirePolicy, SECRET_PATH } from '../../cluster/stored-policy.js';
 import { isSameTag } from '../../controller/retention.js';
 import type { TargetAccess } from '../../restic/repository-access.js';
@@ -31,7 +30,7 @@ export async function writeSecret(
   { recoveryKey, credentials }: TargetAccess,
   dryRun?: 'All',
 ): Promise<void> {
-  const stored = await findObject(client, SECRET_PATH);
+  const stored = await client.find(SECRET_PATH);
   const metadata = stored?.metadata ?? { name: BACKUP_SECRET };
   const body = {
     apiVersion: 'v1',

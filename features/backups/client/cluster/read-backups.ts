@@ -1,6 +1,6 @@
 /** Reads each claim's backups from the API, as far as the user may. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { findObject } from '../../../../client/find-object.js';
+import { ignoring } from '../../../../client/server-error.js';
 import {
   BACKUP_API_VERSION,
   BACKUP_POLICY_TYPE,
@@ -12,7 +12,7 @@ import { isHostPathRecord } from '../../../../schemas/backups/host-paths.js';
 import type { InventorySource } from '../../../../schemas/backups/inventory.js';
 import type { VolumeBackup, VolumeBackupStatus } from '../../../../schemas/backups/volume-backup.js';
 import { keyOfObject, type PersistentVolumeClaim, splitKey } from '../../../../schemas/meta/object.js';
-import { ignoreCodes, listItems } from './list-items.js';
+import { listItems } from './list-items.js';
 import { STORED_ONLY } from '../../../../schemas/custom/crd-bundles.js';
 
 export interface ListedClaim extends ClaimBackup {
@@ -45,7 +45,7 @@ export async function readBackups(client: ClusterClient, namespace?: string): Pr
     client,
     `/api/v1${scopeOf(namespace)}/persistentvolumeclaims`,
   );
-  const find = <T>(path: string) => findObject<T>(client, path).then((found) => found ?? null, ignoreCodes(403));
+  const find = <T>(path: string) => client.find<T>(path).then((found) => found ?? null, ignoring(403));
   // Any request to the group would install its CRDs.
   const isUnused =
     (await find(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${BACKUP_POLICY_TYPE}?${STORED_ONLY}`)) ===

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { ignoring } from '../../../../client/server-error.js';
 import { LAYOUT, type SnapshotIndex } from '../../target/snapshot-index.js';
 import {
   type InventoryItem,
@@ -10,7 +11,7 @@ import {
   WORKLOAD_TYPES,
 } from '../../../../schemas/backups/inventory.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { ignoreCodes, listItems } from './list-items.js';
+import { listItems } from './list-items.js';
 import { CLAIM, RECORD, typeOf } from '../objects/restored-objects.js';
 import { type Backups, scopeOf } from './read-backups.js';
 
@@ -20,7 +21,7 @@ const WORKLOADS = new Set(WORKLOAD_TYPES.map(({ kind, type }) => type.replace(/^
 export async function listWorkloads(client: ClusterClient, namespace?: string): Promise<KubeObject[]> {
   const lists = WORKLOAD_TYPES.map(async ({ kind, root }) => {
     const where = `${root}${scopeOf(namespace)}/${kind.toLowerCase()}s`;
-    const items = await listItems<KubeObject>(client, where).catch(ignoreCodes(403));
+    const items = await listItems<KubeObject>(client, where).catch(ignoring(403));
     return items?.map((item) => ({ ...item, kind })) ?? [];
   });
   return (await Promise.all(lists)).flat();
@@ -33,11 +34,11 @@ export async function readInventory(
 ): Promise<InventoryItem[]> {
   const [workloads, volumes = [], namespaces = []] = await Promise.all([
     listWorkloads(client, namespace),
-    listItems<KubeObject>(client, '/api/v1/persistentvolumes').catch(ignoreCodes(403)),
+    listItems<KubeObject>(client, '/api/v1/persistentvolumes').catch(ignoring(403)),
     (namespace === undefined
       ? listItems<KubeObject>(client, '/api/v1/namespaces')
       : client.get<KubeObject>(`/api/v1${scopeOf(namespace)}`).then((one) => [one])
-    ).catch(ignoreCodes(403, 404)),
+    ).catch(ignoring(403, 404)),
   ]);
   const items = takeInventory({ ...backups.objects, policy: backups.policy, workloads, volumes, namespaces });
   return items.filter((item) => (namespace ?? item.namespace) === item.namespace);

@@ -1,7 +1,7 @@
 /** Asks admission about a pod that a team wrote, without the exemptions that an administrator may have. */
 import { type ClusterClient, commandError } from '../../../../client/cluster-client.js';
+import { acrossOutage } from '../../../../client/outage.js';
 import { ApiRequests } from '../../../../client/transport/api-requests.js';
-import { retryRequests } from '../../../../client/retry-requests.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 
 /** It creates the teams' pods, so its role lets it do that in every namespace. */
@@ -13,7 +13,7 @@ export async function tryPod(client: ClusterClient, namespace: string, pod: obje
   const requests = new ApiRequests(async () => ({ ...(await endpoint()), impersonation }), userAgent);
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   try {
-    return await retryRequests(() =>
+    return await acrossOutage(() =>
       requests.json<KubeObject>('POST', path, { body: pod }).catch((error: unknown) => {
         throw commandError(error);
       }),

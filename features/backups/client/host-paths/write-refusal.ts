@@ -1,7 +1,6 @@
 /** Checks that a namespace may write to a host path, before a restore does that for it. */
 import { nodesView } from '../../../../actors/controllers/node-view.js';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
-import { findObject } from '../../../../client/find-object.js';
 import { findAccessRefusal, isAdmittedWriter } from '../../host-path-admission.js';
 import { recordNameOf } from '../../../../schemas/backups/host-paths.js';
 import { effectivePodSpecOf, isTopWorkload, outsideMountsOf } from '../../../../schemas/backups/workload-needs.js';
@@ -44,12 +43,12 @@ function messageOfRefusal(error: unknown): string {
 /** Returns the cause and the way on, as a clause. A snapshot proves nothing: release 0.3.0 could be made to take any. */
 export async function findWriteRefusal(client: ClusterClient, write: HostPathWrite): Promise<string | undefined> {
   const { namespace, path, node: name, drafts = [] } = write;
-  if (!(await findObject(client, `/api/v1/namespaces/${namespace}`)))
+  if (!(await client.find(`/api/v1/namespaces/${namespace}`)))
     return `namespace ${namespace} does not exist, so admission cannot check that its pods may write there: restore or create it first`;
   const existing = await listWorkloads(client, namespace);
   const isHere = ({ spec }: KubeObject): boolean => name === undefined || spec.nodeName === name;
   if (existing.some((one) => isAdmittedWriter(one, path) && isHere(one))) return undefined;
-  const stored = name === undefined ? undefined : await findObject<KubeObject>(client, `/api/v1/nodes/${name}`);
+  const stored = name === undefined ? undefined : await client.find<KubeObject>(`/api/v1/nodes/${name}`);
   const access = { path, isWrite: true, node: stored && nodesView.project(stored, name!) };
   const dryRun = (pod: KubeObject) => tryPod(client, namespace, pod).catch(messageOfRefusal);
   const users = [...drafts, ...existing.filter(isTopWorkload)].filter((one) => mounts(one, path));

@@ -1,11 +1,11 @@
 /** Creates restored objects, and then ties them to their new owners. Idempotent. */
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import { acrossOutage } from '../../../../client/outage.js';
 import { pathOf, type ResourceTypes } from '../../../../client/resource-types.js';
-import { retryRequests } from '../../../../client/retry-requests.js';
+import { ignoring } from '../../../../client/server-error.js';
 import type { IObjectMeta } from '../../../../schemas/api/meta-v1.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { stderr } from '../../../../server/process/terminal.js';
-import { ignoreCodes } from '../cluster/list-items.js';
 import { tryPod } from '../cluster/try-pod.js';
 import { dropNodePorts } from '../objects/copied-objects.js';
 import { mergeNamespaceMetadata } from '../objects/namespace-metadata.js';
@@ -26,7 +26,7 @@ export class ObjectWriter {
     const { name, labels, annotations, uid } = object.metadata;
     const body = { ...object, metadata: { name, labels, annotations } };
     const post = () =>
-      retryRequests(() => this.client.json<KubeObject>('POST', this.#pathOf(object), { body })).catch(ignoreCodes(409));
+      acrossOutage(() => this.client.json<KubeObject>('POST', this.#pathOf(object), { body })).catch(ignoring(409));
     const retryWithOtherPorts = (error: unknown) => {
       if (typeOf(object) !== 'Service' || !(error instanceof ServerError) || !/nodePort/i.test(error.message))
         throw error;
@@ -35,7 +35,7 @@ export class ObjectWriter {
       return post();
     };
     const existing = await this.find(object);
-    if (!existing && typeOf(object) === 'Pod') await tryPod(this.client, this.namespace, body).catch(ignoreCodes(409));
+    if (!existing && typeOf(object) === 'Pod') await tryPod(this.client, this.namespace, body).catch(ignoring(409));
     const created = existing ? undefined : await post().catch(retryWithOtherPorts);
     const stored = existing ?? created ?? (await this.find(object));
     // These may have existed before the restore.
@@ -54,18 +54,18 @@ export class ObjectWriter {
       .filter(({ uid }) => uid);
     const managedFields = managers.filter(({ subresource }) => subresource !== 'status');
     for (const [field, items] of Object.entries({ ownerReferences, managedFields }))
-      if (items.length > 0) await this.patch(object, { metadata: { [field]: items } }).catch(ignoreCodes(404));
+      if (items.length > 0) await this.patch(object, { metadata: { [field]: items } }).catch(ignoring(404));
   }
 
   find(object: KubeObject): Promise<KubeObject | undefined> {
-    return retryRequests(() => this.client.get<KubeObject>(this.#pathOf(object, object.metadata.name))).catch(
-      ignoreCodes(404),
+    return acrossOutage(() => this.client.get<KubeObject>(this.#pathOf(object, object.metadata.name))).catch(
+      ignoring(404),
     );
   }
 
   async patch(object: KubeObject, body: object, subresource = ''): Promise<void> {
     const path = this.#pathOf(object, object.metadata.name) + subresource;
-    await retryRequests(() => this.client.json('PATCH', path, { body, contentType: 'application/merge-patch+json' }));
+    await acrossOutage(() => this.client.json('PATCH', path, { body, contentType: 'application/merge-patch+json' }));
   }
 
   /** Such as `deployments.apps`, as quotas name it. */

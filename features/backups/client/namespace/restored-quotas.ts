@@ -1,5 +1,5 @@
 /** Puts a namespace's quotas in force before anything that makes pods is created. Every step can be repeated. */
-import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../../../client/wait-for.js';
 import {
   enforcedLimitsOf,
   hardOf,
@@ -13,10 +13,9 @@ import { compareQuantities } from '../../../../schemas/meta/quantity.js';
 import type { ObjectWriter } from './object-writer.js';
 import { nameOf } from '../objects/restored-objects.js';
 
-const clock = new ForegroundClock();
 const POLL_MS = 200;
-/** A minute, which outlasts the failover of the quota controller. */
-const POLLS_MAX = 300;
+/** It outlasts the failover of the quota controller. */
+const COUNT_MS = 60_000;
 
 /**
  * A quota may be lower than what the namespace had. So a limit on the number of the objects that follow it is raised to
@@ -73,13 +72,11 @@ export class RestoredQuotas {
   }
 
   async #awaitCount(quota: KubeObject): Promise<void> {
-    for (let polls = 0; polls < POLLS_MAX; polls++) {
+    const timeoutMessage = (): string =>
+      `${nameOf(quota)} has no status yet, so it would limit no pod: check \`troupe problems\`, and repeat this command`;
+    await waitFor({ deadlineMs: COUNT_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
       const stored = await this.writer.find(quota);
-      if (stored && deepEqual(enforcedLimitsOf(stored) ?? {}, hardOf(stored))) return;
-      await sleep(clock, POLL_MS);
-    }
-    throw new Error(
-      `${nameOf(quota)} has no status yet, so it would limit no pod: check \`troupe problems\`, and repeat this command`,
-    );
+      return stored && deepEqual(enforcedLimitsOf(stored) ?? {}, hardOf(stored)) ? stored : new Pending();
+    });
   }
 }

@@ -1,6 +1,6 @@
 /** Asks the nodes that have survived which volumes they have, because that can have changed since the backup. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { retryRequests } from '../../../../client/retry-requests.js';
+import { acrossOutage } from '../../../../client/outage.js';
 import {
   DELETED_VOLUMES_PATH,
   type DeletedVolume,
@@ -23,8 +23,8 @@ export const NO_SURVIVORS: SurvivingVolumes = { missing: new Set(), copies: [], 
 export async function askSurvivors(client: ClusterClient, nodes: readonly string[]): Promise<SurvivingVolumes> {
   if (nodes.length === 0) return NO_SURVIVORS;
   const [sizes, deleted] = await Promise.all([
-    retryRequests(() => client.get<ClaimSizeList>(VOLUME_USAGE_PATH)),
-    retryRequests(() => client.get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { unknown: 'true' })),
+    acrossOutage(() => client.get<ClaimSizeList>(VOLUME_USAGE_PATH)),
+    acrossOutage(() => client.get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { unknown: 'true' })),
   ]);
   const isCounted = ({ node }: { readonly node: string }): boolean => nodes.includes(node);
   return {

@@ -1,11 +1,11 @@
 /** Restores the volumes of a restored cluster's lost nodes on this machine. Every step can be repeated. */
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { listAll } from '../../../../client/list-all.js';
-import { ForegroundClock, sleep } from '../../../../runtime/process/clock.js';
+import { acrossOutage } from '../../../../client/outage.js';
+import { Pending, waitFor } from '../../../../client/wait-for.js';
+import { SystemClock } from '../../../../runtime/process/clock.js';
 import type { LocalCluster } from '../../cluster/local-cluster.js';
 import { requirePolicy } from '../../cluster/stored-policy.js';
-import { retryRequests } from '../../../../client/retry-requests.js';
 import { nameOf } from '../../../../node-agent/volumes/directory-names.js';
 import { hasEnded } from '../../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../../schemas/backups/backup-policy.js';
@@ -15,6 +15,7 @@ import { type KubeObject, keyOf, type PersistentVolume, type Pod } from '../../.
 import { commandLine, dataFlag } from '../../../../server/process/command-line.js';
 import { stderr } from '../../../../server/process/terminal.js';
 import { describeState } from '../cluster/describe-deleted.js';
+import { listItems } from '../cluster/list-items.js';
 import { pinWorkloads } from '../cluster/move-pins.js';
 import { SIMULATED } from '../cluster/node-chooser.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
@@ -25,7 +26,6 @@ import { askSurvivors, NO_SURVIVORS } from './surviving-volumes.js';
 const API = `/apis/${BACKUP_API_VERSION}`;
 const VOLUMES = '/api/v1/persistentvolumes';
 const PREFIX = 'recovery-';
-const clock = new ForegroundClock();
 const POLL_MS = 1_000;
 const OWN_NODE_MS = 300_000;
 
@@ -46,20 +46,21 @@ export class VolumeRecovery {
   /** Without `waitMs`, workers are left alone. Returns one line for each claim that stays down. */
   async run(waitMs: number | undefined): Promise<string[]> {
     const { client, cluster } = this;
+    const clock = new SystemClock();
     const startMs = clock.monotonic();
-    if ((await awaitNodes(client, [this.node], startMs + OWN_NODE_MS)).length > 0)
+    if ((await awaitNodes(client, [this.node], OWN_NODE_MS)).length > 0)
       throw new Error(`node ${this.node} is not ready: see \`troupe problems\`, and repeat this command`);
     const { volumes, awaited } = readJournal(cluster)!;
-    if (!volumes) await retryRequests(() => this.#begin());
+    if (!volumes) await acrossOutage(() => this.#begin());
     await this.#restore(waitMs === undefined);
     if (waitMs !== undefined && awaited.length > 0) {
       stderr.line(`Waiting for the workers ${awaited.join(', ')} …`);
-      const lost = await awaitNodes(client, awaited, startMs + waitMs);
+      const lost = await awaitNodes(client, awaited, startMs + waitMs - clock.monotonic());
       for (const name of lost) {
         stderr.line(
           `Node ${name} has not returned, so its volumes are restored here. If it is gone for good, run \`${commandLine('machines', ['remove', name])}\`.`,
         );
-        await retryRequests(() => this.#removeLost(name));
+        await acrossOutage(() => this.#removeLost(name));
       }
       updateJournal(cluster, { awaited: [] });
       await this.#restore(false);
@@ -80,7 +81,7 @@ export class VolumeRecovery {
     // On a machine with the old name, these pods would wait forever for volumes that no backup has.
     for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.node}`))
       if (spec.volumes?.some(({ ephemeral }) => ephemeral) && metadata.creationTimestamp <= readJournal(cluster)!.made)
-        await client.json('DELETE', `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`);
+        await client.remove(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`);
     const all = await this.#list<PersistentVolume>(VOLUMES);
     updateJournal(cluster, { volumes: Object.fromEntries(all.map((one) => [one.metadata.name, lastTransferOf(one)])) });
   }
@@ -119,14 +120,14 @@ export class VolumeRecovery {
   async #follow(created: readonly string[]): Promise<void> {
     const shown = new Map<string, string | undefined>(created.map((uid) => [uid, undefined]));
     const isActive = (one: VolumeTransfer) => !hasEnded(one) && one.status?.phase !== 'Undoing';
-    for (; ; await sleep(clock, POLL_MS)) {
+    await waitFor({ deadlineMs: Infinity, intervalMs: POLL_MS }, async () => {
       const all = await this.#list<VolumeTransfer>(`${API}/volumetransfers`);
       for (const { metadata, status } of all.filter((one) => isActive(one) || shown.has(one.metadata.uid))) {
         if (status?.message !== shown.get(metadata.uid)) stderr.line(`${metadata.namespace}: ${status?.message}`);
         shown.set(metadata.uid, status?.message);
       }
-      if (!all.some(isActive)) return;
-    }
+      return all.some(isActive) ? new Pending() : undefined;
+    });
   }
 
   async #plan(skipsWorkers: boolean): Promise<RecoveryPlan> {
@@ -148,7 +149,7 @@ export class VolumeRecovery {
       volumes: await this.#list(VOLUMES),
       claims: await this.#list('/api/v1/persistentvolumeclaims'),
       records: await this.#list(`${API}/volumebackups`),
-      targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
+      targetId: (await acrossOutage(() => requirePolicy(this.client))).spec.targetId,
       backedUp,
       mayHave,
       strays: copies.filter(({ isUnknown }) => isUnknown),
@@ -180,6 +181,6 @@ export class VolumeRecovery {
   }
 
   #list<T>(where: string): Promise<T[]> {
-    return retryRequests(() => listAll<T>(this.client, where));
+    return listItems<T>(this.client, where);
   }
 }

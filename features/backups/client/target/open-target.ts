@@ -1,5 +1,6 @@
 /** Opens the backup target on this machine, for reading. */
 import type { ConnectOptions } from '../../../../client/cluster-client.js';
+import { ignoring } from '../../../../client/server-error.js';
 import { withClient } from '../../../../client/with-client.js';
 import { readPolicy } from '../../cluster/stored-policy.js';
 import { requireRestic } from '../../restic/find-restic.js';
@@ -14,7 +15,6 @@ import { parseTime } from '../../../../schemas/meta/time.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { ClusterSnapshot, chooseClusterSnapshot, type SnapshotChoice } from './cluster-snapshot.js';
 import { progressPrinter } from '../cluster/follow-request.js';
-import { ignoreCodes } from '../cluster/list-items.js';
 import { RECORD, typeOf } from '../objects/restored-objects.js';
 import { applyTargetFlags, readRecoveryFile, type TargetFlags } from './recovery-file.js';
 
@@ -42,7 +42,7 @@ export interface NamespaceBackup {
 export async function openTarget(options: TargetOptions): Promise<OpenTarget> {
   const stored =
     options.recoveryFile === undefined
-      ? (await withClient(options, readPolicy).catch(ignoreCodes(403)))?.access
+      ? (await withClient(options, readPolicy).catch(ignoring(403)))?.access
       : readRecoveryFile(options.recoveryFile);
   if (!stored)
     throw new Error(

@@ -1,5 +1,6 @@
 /** Reads the volumes' snapshots from the target itself, so that it also finds those that no VolumeBackup lists. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { ignoring } from '../../../../client/server-error.js';
 import { readPolicy } from '../../cluster/stored-policy.js';
 import { findRepositories } from '../../restic/find-repositories.js';
 import { requireRestic } from '../../restic/find-restic.js';
@@ -10,7 +11,6 @@ import type { VolumeSnapshot } from '../../../../schemas/backups/volume-backup.j
 import { Progress } from '../../../../server/process/progress.js';
 import { stderr } from '../../../../server/process/terminal.js';
 import { progressPrinter } from '../cluster/follow-request.js';
-import { ignoreCodes } from '../cluster/list-items.js';
 import { type OpenTarget, openTargetWith } from './open-target.js';
 
 export interface StoredSnapshots {
@@ -75,7 +75,7 @@ export async function findUnlistedSnapshots(
   listed: readonly VolumeSnapshot[],
 ): Promise<readonly VolumeSnapshot[]> {
   try {
-    const access = (await readPolicy(client).catch(ignoreCodes(403)))?.access;
+    const access = (await readPolicy(client).catch(ignoring(403)))?.access;
     if (!access) return [];
     const all = await findRepositories(access, [namespace, name], GLANCE_MS);
     const others = all.filter((repository) => !listed.some((one) => one.repository === repository));

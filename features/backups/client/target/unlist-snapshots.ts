@@ -1,10 +1,10 @@
 /** Removes snapshots from the claims' VolumeBackups. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
-import { findObject } from '../../../../client/find-object.js';
+import { ignoring } from '../../../../client/server-error.js';
 import type { VolumeBackup, VolumeBackupStatus } from '../../../../schemas/backups/volume-backup.js';
 import { keyOfObject, type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { stderr } from '../../../../server/process/terminal.js';
-import { ignoreCodes, listItems } from '../cluster/list-items.js';
+import { listItems } from '../cluster/list-items.js';
 import type { OpenTarget } from './open-target.js';
 import { backupPath } from '../cluster/read-backups.js';
 import { readRepositories } from './target-claims.js';
@@ -21,10 +21,10 @@ export async function changeRecord(
   const { namespace, name } = splitKey(key);
   const path = `${backupPath('volumebackups', namespace)}/${name}`;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const stored = await findObject<VolumeBackup>(client, path);
+    const stored = await client.find<VolumeBackup>(path);
     if (!stored) return;
     const body = { ...stored, status: { ...stored.status, ...change(stored.status ?? {}) } };
-    if (await client.json('PUT', `${path}/status`, { body }).catch(ignoreCodes(409))) return;
+    if (await client.json('PUT', `${path}/status`, { body }).catch(ignoring(409))) return;
   }
   throw new Error(`the VolumeBackup ${key} keeps changing: repeat this command`);
 }

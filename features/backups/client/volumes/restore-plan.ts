@@ -1,10 +1,11 @@
 /** Describes what `troupe volume restore` replaces, and which data of the same pods it leaves as it is. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { ignoring } from '../../../../client/server-error.js';
 import { shortId } from '../../../../schemas/backups/snapshot-order.js';
 import { internalAddressOf } from '../../../../schemas/kinds/core/node-address.js';
 import { type KubeObject, keyOf, keyOfObject, type Node } from '../../../../schemas/meta/object.js';
 import { followUpLine } from '../../../../server/process/command-line.js';
-import { ignoreCodes, listItems } from '../cluster/list-items.js';
+import { listItems } from '../cluster/list-items.js';
 import { podsIn } from '../namespace/restored-claims.js';
 import { groupByPods } from '../cluster/node-chooser.js';
 import { scopeOf } from '../cluster/read-backups.js';
@@ -20,7 +21,7 @@ export async function findLeftClaims(
 ): Promise<string[]> {
   const list = async (root: string, kind: string): Promise<KubeObject[]> => {
     const path = `${root}${scopeOf(namespace)}/${kind.toLowerCase()}s`;
-    const items = await listItems<KubeObject>(client, path).catch(ignoreCodes(403));
+    const items = await listItems<KubeObject>(client, path).catch(ignoring(403));
     return items?.map((item) => ({ ...item, kind })) ?? [];
   };
   const [claims, ...users] = await Promise.all([
@@ -42,7 +43,7 @@ export async function describeOtherMachines(
   sources: readonly RestoreSource[],
 ): Promise<string[]> {
   if (!sources.some(({ snapshot }) => snapshot?.nodeAddress)) return [];
-  const nodes = (await listItems<Node>(client, '/api/v1/nodes').catch(ignoreCodes(403))) ?? [];
+  const nodes = (await listItems<Node>(client, '/api/v1/nodes').catch(ignoring(403))) ?? [];
   const addresses = new Map(nodes.map((node) => [node.metadata.name, internalAddressOf(node)]));
   return sources.flatMap((source) => {
     const { node = '', nodeAddress } = source.snapshot ?? {};

@@ -1,5 +1,6 @@
 /** Chooses the snapshots for `troupe volume restore`. An administrator can also use those that only the target knows. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { ignoring } from '../../../../client/server-error.js';
 import { readPolicy } from '../../cluster/stored-policy.js';
 import { requireRestic } from '../../restic/find-restic.js';
 import { BACKUP_API_VERSION } from '../../../../schemas/backups/backup-policy.js';
@@ -10,7 +11,6 @@ import { keyOf } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { followUpLine } from '../../../../server/process/command-line.js';
 import { Progress } from '../../../../server/process/progress.js';
-import { ignoreCodes } from '../cluster/list-items.js';
 import { earlierSnapshotsOf } from '../target/list-snapshots.js';
 import { openTargetWith } from '../target/open-target.js';
 import { type Backups, backupPath, type ListedClaim } from '../cluster/read-backups.js';
@@ -113,7 +113,7 @@ async function readFromTarget(
   claims: readonly ListedClaim[],
   yes: boolean | undefined,
 ): Promise<(readonly VolumeSnapshot[])[]> {
-  const access = (await readPolicy(client).catch(ignoreCodes(403)))?.access;
+  const access = (await readPolicy(client).catch(ignoring(403)))?.access;
   if (!access) return [];
   const target = await openTargetWith(access, await requireRestic(new Progress(), yes));
   const lists: (readonly VolumeSnapshot[])[] = [];
@@ -131,7 +131,7 @@ export async function listSource(
   const body = { apiVersion: BACKUP_API_VERSION, kind: 'VolumeBackup', metadata: { name: claim.claim } };
   await client
     .json('POST', backupPath('volumebackups', namespace), { body })
-    .catch(ignoreCodes(409))
+    .catch(ignoring(409))
     .catch((error: Error) => {
       if (!error.message.includes(`namespaces "${namespace}" not found`)) throw error;
       throw new Error(

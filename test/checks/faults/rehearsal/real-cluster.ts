@@ -1,7 +1,7 @@
 /** Performs a case on Kubernetes' own control plane, and stands in for its kubelets. It uses none of the simulator. */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ignoreCodes } from '../../../../features/backups/client/cluster/list-items.js';
+import { ignoring } from '../../../../client/server-error.js';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { pathOf } from '../../../../client/resource-types.js';
 import { kindOfObject } from '../../../../schemas/kind-registry.js';
@@ -111,7 +111,7 @@ export class RealCluster {
     const [ready, wanted] = [this.serving(metadata.name).length, spec.replicas ?? this.#live.size];
     const isStuck =
       metadata.generation! > 1 && [ready, status.updatedReplicas, status.replicas].some((n) => n !== wanted);
-    const budget = await this.client.get<KubeObject>(`${BUDGETS}/${metadata.name}`).catch(ignoreCodes(404));
+    const budget = await this.client.get<KubeObject>(`${BUDGETS}/${metadata.name}`).catch(ignoring(404));
     return { ready, missing: wanted - ready, isStuck, needed: budget?.['status'].desiredHealthy ?? 0 };
   }
 
@@ -130,7 +130,7 @@ export class RealCluster {
     const evict = (pod: Pod) =>
       this.client
         .json('POST', `${pathTo(pod)}/eviction`, { body: evictionOf(pod), retry: 'never' })
-        .catch(ignoreCodes(404, 409, 429));
+        .catch(ignoring(404, 409, 429));
     await this.#settle(() => Promise.all(left().map(evict)));
     return left();
   }
@@ -154,13 +154,13 @@ export class RealCluster {
     this.#handled.add(task);
     await sleep(1_000);
     const body = { gracePeriodSeconds: 0, preconditions: { uid } };
-    if (deletionTimestamp) await this.client.json('DELETE', pathTo(pod), { body }).catch(ignoreCodes(404, 409));
+    if (deletionTimestamp) await this.client.json('DELETE', pathTo(pod), { body }).catch(ignoring(404, 409));
     else if (this.#pods.has(uid))
       await this.#patch(`${pathTo(pod)}/status`, { status: { phase: 'Running', conditions: [readyNow()] } });
   }
 
   #patch(where: string, body: object): Promise<unknown> {
     const contentType = 'application/strategic-merge-patch+json';
-    return this.client.json('PATCH', where, { body, contentType }).catch(ignoreCodes(404));
+    return this.client.json('PATCH', where, { body, contentType }).catch(ignoring(404));
   }
 }

@@ -2,6 +2,7 @@ import test from 'ava';
 import { createRequest, followRequest } from '../../../../../features/backups/client/cluster/follow-request.js';
 import { type Call, type ClusterClient, ServerError } from '../../../../../client/cluster-client.js';
 import type { Backup } from '../../../../../schemas/backups/backup.js';
+import { SkippingClock } from '../../../../harness/stage/skipping-clock.js';
 
 const run = { kind: 'BackupRun', metadata: { namespace: 'shop', name: 'manual-1' } } as Backup;
 
@@ -11,7 +12,7 @@ function follow(...responses: object[]): Promise<Backup> {
     if (status instanceof Error) throw status;
     return { status } as T;
   };
-  return followRequest({ get }, run, 'the backup', async () => {});
+  return followRequest({ get }, run, 'the backup', new SkippingClock());
 }
 
 test('a command outlasts a restart of the server, but fails with its request', async (t) => {
@@ -21,6 +22,12 @@ test('a command outlasts a restart of the server, but fails with its request', a
   await t.throwsAsync(follow(new ServerError({ code: 404, message: '"manual-1" not found' })), {
     message: /was deleted/,
   });
+});
+
+test('a command gives up after a long outage, or without permission, and says that its request continues', async (t) => {
+  const message = /^cannot follow the backup, which continues: .* get backuprun manual-1/;
+  await t.throwsAsync(follow(...Array.from({ length: 2_000 }, () => new Error('refused'))), { message });
+  await t.throwsAsync(follow(new ServerError({ code: 403 }), { phase: 'Complete' }), { message });
 });
 
 test('a lost response does not create a second request', async (t) => {
