@@ -69,11 +69,11 @@ export interface Snapshot extends SnapshotTag {
   /** By the control plane's clock. */
   readonly time: string;
   readonly bytes: number;
-  /** Absent in the snapshots of release 0.2.0, which precede all others. */
+  /** Absent unless the snapshot proves one. Such snapshots precede all others. */
   readonly position?: Position | undefined;
 }
 
-/** The UID is unknown for a snapshot of release 0.2.0. */
+/** The UID is absent if the snapshot's index does not have it. */
 export interface NamespaceIdentity {
   readonly name: string;
   readonly uid?: string | undefined;

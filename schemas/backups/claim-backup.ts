@@ -1,7 +1,8 @@
 /** What `troupe backup list` and the dashboard report about a claim. Pure. */
+import { isSnapshotOf } from '../../migrations/readers/schemas/backups/snapshot-claim.js';
 import type { VolumeBackupStatus, VolumeSnapshot } from './volume-backup.js';
 
-interface ClaimIdentity {
+export interface ClaimIdentity {
   readonly uid: string;
   readonly creationTimestamp?: string;
 }
@@ -32,7 +33,3 @@ export function summarizeBackup(
     return last ? { state: result, last, snapshots } : none('its snapshots are in an earlier target');
   return { state: result, message, last: last && isSnapshotOf(claim, last) ? last : undefined, snapshots };
 }
-
-/** False for a snapshot of an earlier claim with the same name. Those of release 0.2.0 have only their time. */
-export const isSnapshotOf = (claim: ClaimIdentity, { claimUid, time }: VolumeSnapshot): boolean =>
-  claimUid === undefined ? time >= (claim.creationTimestamp ?? '') : claimUid === claim.uid;

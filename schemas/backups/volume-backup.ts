@@ -30,7 +30,7 @@ export interface VolumeSnapshot extends Snapshot {
   readonly node: string;
   /** The node's address at that time, which tells a machine from its clone. Only the catalog has it. */
   readonly nodeAddress?: string | undefined;
-  /** The claim whose data it has. Absent in the snapshots of release 0.2.0. */
+  /** The claim whose data it has. If it is absent, `isSnapshotOf` decides. */
   readonly claimUid?: string | undefined;
   readonly pauseMs?: number | undefined;
   /** The host path whose data it has. Its top-level entry is then a directory or a file, named like the VolumeBackup. */

@@ -4,7 +4,7 @@ import type { ActorRow, HostOverview, HostReport, OwnedType, Transition } from '
 /** GET /troupe/v1/hosts: the state of all hosts at one point in time. */
 export interface HostsSnapshot {
   readonly reports: readonly HostReport[];
-  /** Hosts that hold a lease but did not answer: they may be frozen, disconnected, or of an earlier release. */
+  /** Hosts that hold a lease but did not answer: they may be frozen or disconnected. */
   readonly silent: readonly string[];
 }
 

@@ -44,7 +44,7 @@ export interface SnapshotResult {
   readonly id: string;
   readonly bytes: number;
   readonly pauseMs?: number | undefined;
-  /** The node's restic is too old for restores. Agents before release 0.4.0 omit it. */
+  /** The node's restic is too old for restores. An agent of 0.3.0 omits it. */
   readonly hasOutdatedRestic?: boolean;
 }
 
@@ -83,7 +83,7 @@ export interface TargetEntry {
 
 export interface TargetState {
   readonly targetId: string;
-  /** Absent if only release 0.2.0 has written to the target. */
+  /** Absent if no snapshot or record in the target has a position. */
   readonly newest?: TargetEntry | undefined;
   /** The short IDs of the cluster's snapshots. */
   readonly snapshots: readonly string[];
@@ -92,11 +92,10 @@ export interface TargetState {
 export interface SaveClusterRequest {
   readonly tag: string;
   readonly time: string;
-  /** A controller of release 0.2.0 sends none of the following. */
-  readonly position?: Position;
+  readonly position: Position;
   readonly namespace?: string | undefined;
   /** The result's `present` has those of these namespace UIDs that the snapshot has, with objects. */
-  readonly missed?: readonly string[];
+  readonly missed: readonly string[];
 }
 
 /**
@@ -104,13 +103,11 @@ export interface SaveClusterRequest {
  * which a worker lacks. All but `identify` fail unless this is the policy's installation.
  */
 export interface ClusterJobs {
-  /**
-   * `proof` answers the challenge, and shows that the node can read the Secret. Agents before release 0.4.0 omit it. An
-   * agent of release 0.2.0 also omits `readsOrder`, and supports neither positions nor `inspectTarget`.
-   */
+  /** `proof` answers the challenge, and shows that the node can read the Secret. An agent of 0.3.0 omits it. */
   identify(request: { readonly challenge?: string | undefined }): {
     readonly installation: string;
-    readonly readsOrder?: boolean;
+    /** A controller of 0.3.0 prefers the nodes that send it. */
+    readonly readsOrder: true;
     readonly proof?: string;
   };
   /** Writes nothing. */
@@ -132,7 +129,7 @@ export interface ClusterJobs {
 export interface BackupJobs extends TransferJobs, ClusterJobs {
   /** Creates missing repositories. Returns one result for each volume, in order. */
   snapshot(request: SnapshotRequest): readonly SnapshotResult[];
-  /** Returns one state for each path, in order. An agent that lacks this job cannot store host paths. */
+  /** Returns one state for each path, in order. */
   inspectHostPaths(request: { readonly paths: readonly string[]; readonly target: string }): readonly HostPathState[];
 }
 

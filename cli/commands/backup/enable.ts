@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { ClusterClient } from '../../../client/cluster-client.js';
 import { ensureInstallation, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import {
   assertSameTarget,
@@ -135,14 +135,9 @@ function printSettings(
   if (cluster.fleet && spec.target.startsWith('/')) stdout.line('Every node must have the same share mounted there.');
 }
 
-export function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Promise<BackupPolicy> {
+function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Promise<BackupPolicy> {
   const body = { apiVersion: BACKUP_API_VERSION, kind: 'BackupPolicy', metadata: { name: POLICY_NAME }, spec };
-  return client
-    .json<BackupPolicy>('POST', path.dirname(POLICY_PATH), { body, query: { dryRun } })
-    .catch((error: unknown) => {
-      if (!(error instanceof ServerError && error.status.code === 404)) throw error;
-      throw new Error('the running control plane has no scheduled backups: finish its upgrade, or restart `troupe up`');
-    });
+  return client.json<BackupPolicy>('POST', path.dirname(POLICY_PATH), { body, query: { dryRun } });
 }
 
 /** The cluster's values come before the file's, which may be an old copy. A key is never replaced. */

@@ -48,10 +48,12 @@ export function copyCluster({ data, fleet }: LocalCluster): CopyCluster {
     if (!clusterId) throw new Error(`${displayPath(data)} has no cluster-id file: start the cluster once`);
     if (!start && visibleCluster(data)?.flags?.['--store'])
       throw new Error(
-        `the cluster in ${displayPath(data)} is stored in Redis, and an older version started it: restart it`,
+        `the cluster in ${displayPath(data)} is stored in Redis, but has no record of the flags of its last start: restart it`,
       );
     if (!start)
-      warn('an older version started this cluster, so the backup lacks its flags and any --encryption-config file.');
+      warn(
+        'the cluster has no record of its last start, so the backup lacks its flags and any --encryption-config file.',
+      );
     const wasShared = hasSharedStore(data) || undefined;
     if (wasShared) await copyFromRedis(data, clusterId, file);
     else await (await import('../../../runtime/snapshots/lmdb-copy.js')).copyLmdbStore(path.join(data, 'store'), file);

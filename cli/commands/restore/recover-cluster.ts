@@ -16,6 +16,7 @@ import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-fil
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { isJournalOf } from '../../../migrations/readers/features/backups/client/recovery/journal-snapshot.js';
 import { flushTreeSync } from '../../../runtime/process/atomic-file.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { nodesOf } from '../../../schemas/fleet/machine-record.js';
@@ -75,7 +76,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
   const journal = existing && readJournal(existing);
   const isChosen = (options.at ?? options.snapshot) !== undefined;
-  const isRepeated = journal?.cluster === access.cluster && (!isChosen || isOfSnapshot(journal, snapshot));
+  const isRepeated = journal?.cluster === access.cluster && (!isChosen || isJournalOf(journal, snapshot.listed));
   if (isRepeated)
     progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
   const cluster = isRepeated ? existing! : await restoreObjects(snapshot, target, access.cluster, options);
@@ -111,9 +112,6 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     conclude(time, claims, shortfalls);
   });
 }
-
-const isOfSnapshot = ({ tag, time }: RecoveryJournal, { listed }: ClusterSnapshot): boolean =>
-  time === listed.time && (tag ?? listed.tag) === listed.tag;
 
 /** Says "Restored" only if everything is back. `claims` has a line for each claim that stays down. */
 function conclude(time: string, claims: readonly string[], { down, gaps }: Shortfalls): void {

@@ -3,6 +3,7 @@ import type { ClusterClient } from '../../../client/cluster-client.js';
 import { pathOf, ResourceTypes } from '../../../client/resource-types.js';
 import { withClient } from '../../../client/with-client.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
+import { readRestoreMark } from '../../../migrations/readers/features/backups/client/namespace/restore-mark.js';
 import type { ObjectsSnapshot } from '../../../schemas/backups/backup-policy.js';
 import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
 import { shortId } from '../../../schemas/backups/snapshot-order.js';
@@ -155,11 +156,10 @@ async function inspectNamespace(client: ClusterClient, name: string, isCopy: boo
   return undefined;
 }
 
-/** Without flags, an unfinished restore continues with its backup. Release 0.2.0 noted only that backup's time. */
+/** Without flags, an unfinished restore continues with its backup. */
 function choiceOf({ at, snapshot }: SnapshotChoice, begun = ''): SnapshotChoice {
   if (at !== undefined || snapshot !== undefined) return { at, snapshot };
-  const [, time, id] = begun.split(' ');
-  return { at: time, snapshot: id };
+  return readRestoreMark(begun);
 }
 
 /** Skips the backups in which the namespace was already empty, was being deleted, or was being restored. */

@@ -85,7 +85,7 @@ async function formatClaims(client: ClusterClient, { namespace, output }: ListOp
   return formatTable([['CLAIM', 'STATUS', 'VOLUME', 'CAPACITY', 'STORAGECLASS', 'NODE', 'USED'], ...rows]);
 }
 
-/** By the claim's key. Warns once of each cause of an unknown size. A server of release 0.2.0 measures nothing. */
+/** By the claim's key. Warns once of each cause of an unknown size. */
 async function readSizes(client: ClusterClient, namespace: string | undefined): Promise<Map<string, ClaimSize>> {
   const items = await client.get<ClaimSizeList>(VOLUME_USAGE_PATH, { namespace }).then(
     (list) => list.items,

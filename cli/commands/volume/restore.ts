@@ -60,7 +60,7 @@ async function showPlan(
   return acceptPlan(replaces ? plan : [], options, 'Continue, and restart the pods?');
 }
 
-/** Names the snapshots that the user saw, even if a backup runs meanwhile. A controller of release 0.2.0 reads only `at`. */
+/** Names the snapshots that the user saw, even if a backup runs meanwhile. */
 function specOf(
   names: readonly string[],
   sources: readonly RestoreSource[] | undefined,
@@ -70,8 +70,7 @@ function specOf(
     const snapshot = sources ? sources[i]!.snapshot?.id : from;
     return copy === undefined ? { name, empty, snapshot } : { name: copy, from: name, snapshot };
   });
-  const times = sources?.flatMap(({ snapshot }) => snapshot?.time ?? []).sort();
-  return { action: 'Restore', claims, node, at: times ? times.at(-1) : at };
+  return { action: 'Restore', claims, node, at: sources ? undefined : at };
 }
 
 async function restore(client: ClusterClient, namespace: string, spec: VolumeTransferSpec): Promise<void> {

@@ -1,5 +1,6 @@
 /** Performs one BackupRun. After an interruption, it continues with the claims that it has not backed up. */
 import { unlessGone } from '../../../actors/controllers/write-errors.js';
+import { identifyClaim } from '../../../migrations/readers/features/backups/controller/identify-claim.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { BACKUP_TYPE, type Backup, type BackupStatus, hasEnded } from '../../../schemas/backups/backup.js';
 import type { Position, SnapshotTag } from '../../../schemas/backups/backup-policy.js';
@@ -7,11 +8,11 @@ import { effectiveKeep } from '../../../schemas/backups/held-retention.js';
 import { shortId } from '../../../schemas/backups/snapshot-order.js';
 import type { VolumeBackup, VolumeBackupStatus, VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { StatusError } from '../../../schemas/errors.js';
-import { keyOf, keyOfObject, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
+import { keyOfObject, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { advanceHead, nextPosition } from '../target/ownership.js';
 import { BackupError, causeOf, GaveWayError, SuspendedError } from './backup-error.js';
-import { assertMayWrite, findControlNode, policyOf, repositoryOf } from './backup-target.js';
+import { assertMayWrite, findControlNode, policyOf } from './backup-target.js';
 import { type BackupWork, itemsOf, refresh } from './backup-views.js';
 import { pruneCluster, updatePolicy } from './catalogs.js';
 import { pruneClaims } from './claim-pruning.js';
@@ -242,17 +243,8 @@ export class BackupRunner {
 
   #addSnapshot(catalog: VolumeBackupStatus, added: VolumeSnapshot): VolumeBackupStatus {
     const policy = policyOf(this.work.views);
-    const snapshots = withSnapshot(catalog, added).map((one) => this.#identifyClaim(one, added));
+    const snapshots = withSnapshot(catalog, added).map((one) => identifyClaim(this.work.views, one, added));
     return retainClaim({ ...catalog, snapshots }, effectiveKeep(policy), policy.status?.snapshots);
-  }
-
-  /** Release 0.2.0 recorded no claim's UID, but the path of a repository depends on the claim's volume. */
-  #identifyClaim(one: VolumeSnapshot, { repository, claimUid }: VolumeSnapshot): VolumeSnapshot {
-    if (one.claimUid !== undefined) return one;
-    const [, namespace, name = ''] = repository.split('/');
-    const key = keyOf(namespace, name);
-    const volume = this.work.views.claims.get(key)?.spec.volumeName ?? '';
-    return repositoryOf(key, volume, one.node) === one.repository ? { ...one, claimUid } : one;
   }
 
   async #begin(step: string): Promise<ReportProgress> {

@@ -30,7 +30,7 @@ export class ControlNodes {
     private readonly random: Random,
   ) {}
 
-  /** Prefers an upgraded node. Throws BackupError. */
+  /** Throws BackupError. */
   async find(readKey: ReadRecoveryKey): Promise<ControlNode> {
     const all = itemsOf(this.nodes).sort((a, b) => +isReady(b) - +isReady(a) || (a.name < b.name ? -1 : 1));
     const labelled = all.filter(({ labels }) => CONTROL_PLANE_LABEL in labels);
@@ -46,14 +46,11 @@ export class ControlNodes {
   /** No agent can give itself the label. Non-voting nodes have it too, and refuse at once. */
   async #findLabelled(names: readonly string[]): Promise<ControlNode> {
     let cause: string | undefined;
-    let outdated: ControlNode | undefined;
     for (const node of names) {
       const found = await this.jobs.run(node, 'identify', {}).catch(causeOf);
       if (typeof found === 'string') cause ??= found;
-      else if (found.readsOrder) return { node, installation: found.installation };
-      else outdated ??= { node, installation: found.installation };
+      else return { node, installation: found.installation };
     }
-    if (outdated) return outdated;
     throw new BackupError(cause);
   }
 

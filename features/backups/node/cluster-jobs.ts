@@ -19,7 +19,7 @@ import { locateCluster } from './locate-cluster.js';
 export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } = {
   async identify({ challenge }, context) {
     const cluster = locateCluster(context);
-    const identity = { installation: ensureInstallation(cluster, context.agent.random), readsOrder: true };
+    const identity = { installation: ensureInstallation(cluster, context.agent.random), readsOrder: true as const };
     if (challenge === undefined) return identity;
     const { access } = await withAgentClient(cluster, readPolicy);
     return { ...identity, proof: proveControlNode(access.recoveryKey, context.agent.nodeName, challenge) };
@@ -45,10 +45,10 @@ export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } =
     return null;
   },
 
-  async saveCluster({ tag, time, position, namespace, missed = [] }, context) {
+  async saveCluster({ tag, time, position, namespace, missed }, context) {
     const { policy, open } = await openTarget(context);
     const restic = await open(CLUSTER_REPOSITORY);
-    const labels = position && snapshotLabels(position, policy.spec.installation, namespace);
+    const labels = snapshotLabels(position, policy.spec.installation, namespace);
     return withExport(context, async (directory) => {
       const uids = restorableUids(JSON.parse(await readFile(path.join(directory, LAYOUT.index), 'utf8')));
       const result = await restic.backUpDirectory(directory, { tag, time, labels, readsAll: true });

@@ -1,5 +1,6 @@
 /** Reads and extends the order of the cluster's repository: its snapshots, and the records between them. */
 import { Readable } from 'node:stream';
+import { withUnorderedFirst } from '../../../migrations/readers/features/backups/target/unordered-snapshots.js';
 import type { ObjectsSnapshot, Position } from '../../../schemas/backups/backup-policy.js';
 import { comparePositions, inOrder } from '../../../schemas/backups/snapshot-order.js';
 import type { TargetEntry } from '../../../schemas/messages/backup-jobs.js';
@@ -18,27 +19,27 @@ export interface ClusterHistory {
 
 type RecordKind = 'takeover' | 'move';
 
-/** A record has no tag, so release 0.2.0 ignores it, and this time, so restic's `latest` does. */
+/** A record has no tag, which tells it from a snapshot, and this time, so that restic's `latest` ignores it. */
 const RECORD_TIME = '2000-01-01T00:00:00Z';
 
 export async function readClusterHistory(restic: Restic, targetId: string): Promise<ClusterHistory> {
-  // Only those of release 0.2.0 keep this order by time.
   const listed = (await restic.snapshots()).sort((a, b) => parseTime(a.time) - parseTime(b.time));
   const entries = listed.flatMap((one) => (labelsOf(one)['record'] === 'move' ? [] : (entryOf(one) ?? [])));
-  const newest = inOrder(entries.sort((a, b) => a.tag.localeCompare(b.tag))).at(-1);
+  const newest = inAgreedOrder(entries).at(-1);
   const tagged = listed.filter(({ tags }) => tags.length > 0).map((one) => snapshotOf(one, targetId));
-  const unordered = tagged.filter(({ position }) => !position);
-  // Two copies of a cluster can take the same position. Every reader must then agree on the newer one.
-  const ordered = tagged.filter(({ position }) => position).sort((a, b) => a.tag.localeCompare(b.tag));
   const move = listed.findLast(
     (one) => labelsOf(one)['record'] === 'move' && comparePositions(entryOf(one)?.position, newest?.position) >= 0,
   );
   return {
-    snapshots: [...unordered, ...inOrder(ordered)],
+    snapshots: withUnorderedFirst(tagged, inAgreedOrder),
     newest,
     move: move && { id: move.id, path: move.paths[0]!, time: entryOf(move)!.time },
   };
 }
+
+/** Two copies of a cluster can take the same position. Every reader must then agree on the newer one. */
+const inAgreedOrder = <T extends Pick<ObjectsSnapshot, 'tag' | 'position'>>(entries: readonly T[]): T[] =>
+  inOrder(entries.toSorted((a, b) => a.tag.localeCompare(b.tag)));
 
 /** A record has its labels in the name of its only file. */
 const labelsOf = ({ tags, paths: [path = ''] }: ListedSnapshot): Labels =>

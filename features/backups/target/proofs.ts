@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import type { Labels } from './labels.js';
 
 /** Each statement has a space, which keeps it apart from every password: no repository has one in its path. */
-const prove = (recoveryKey: string, statement: string): string =>
+export const prove = (recoveryKey: string, statement: string): string =>
   createHmac('sha256', recoveryKey).update(statement).digest('hex').slice(0, 32);
 
 /** A worker can write any label into its volumes' repositories, so labels count there only with this proof. */
@@ -11,10 +11,6 @@ export function proveOrigin(recoveryKey: string, repository: string, labels: Lab
   const { position, time, method, node, claimUid } = labels;
   return prove(recoveryKey, `origin ${JSON.stringify([repository, position, time, method, node, claimUid])}`);
 }
-
-/** The proof in the snapshots of release 0.3.0, which covers no other label. */
-export const provePosition = (recoveryKey: string, repository: string, position: string): string =>
-  prove(recoveryKey, `position ${repository} ${position}`);
 
 export const proveControlNode = (recoveryKey: string, node: string, challenge: string): string =>
   prove(recoveryKey, `control-node ${JSON.stringify([node, challenge])}`);

@@ -1,4 +1,5 @@
 /** The files of a cluster snapshot, and what its index says about namespaces. */
+import { findLostWithoutUids } from '../../../migrations/readers/features/backups/target/short-indexes.js';
 import type { NamespaceIdentity, Retention } from '../../../schemas/backups/backup-policy.js';
 import type { Restic } from '../restic/restic.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -18,11 +19,11 @@ export interface SnapshotIndex {
   readonly namespaces: readonly string[];
   /** The types that the namespaces' files may lack. The backup file has them. */
   readonly unlisted: readonly string[];
-  /** The PersistentVolumes that are Released or not built in. Absent in the snapshots of release 0.2.0. */
+  /** The PersistentVolumes that are Released or not built in. */
   readonly volumes?: readonly KubeObject[];
   /** The policy's retention at that time. */
   readonly keep?: Retention | undefined;
-  /** The retention in effect, which may have been longer. Release 0.2.0 wrote neither this nor the following. */
+  /** The retention in effect, which may have been longer. */
   readonly heldKeep?: Retention | undefined;
   readonly details?: readonly IndexedNamespace[];
 }
@@ -35,16 +36,12 @@ export const restorableUids = ({ details = [] }: SnapshotIndex): Set<string> =>
 
 /** Returns the namespaces that can be restored from `index`, which was made at `time`, but not from `next`. Pure. */
 export function findLostNamespaces(index: SnapshotIndex, time: string, next: SnapshotIndex): NamespaceIdentity[] {
-  if (!index.details || !next.details) return findLostNames(index, time, next);
-  const remaining = restorableUids(next);
-  return index.details
-    .filter(({ uid, isRestorable }) => isRestorable && !remaining.has(uid))
-    .map(({ name, uid }) => ({ name, uid }));
+  return findLostWithoutUids(index, time, next) ?? findLostByUid(index, next);
 }
 
-/** Without UIDs, only its creation time shows that a namespace is a new one with the same name. */
-function findLostNames(index: SnapshotIndex, time: string, next: SnapshotIndex): NamespaceIdentity[] {
-  const remaining = new Set(next.namespaces);
-  for (const { name, created } of next.details ?? []) if (created > time) remaining.delete(name);
-  return index.namespaces.filter((name) => !remaining.has(name)).map((name) => ({ name }));
+function findLostByUid({ details = [] }: SnapshotIndex, next: SnapshotIndex): NamespaceIdentity[] {
+  const remaining = restorableUids(next);
+  return details
+    .filter(({ uid, isRestorable }) => isRestorable && !remaining.has(uid))
+    .map(({ name, uid }) => ({ name, uid }));
 }

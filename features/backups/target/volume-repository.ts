@@ -1,11 +1,12 @@
 /** What a volume's repository says about its snapshots, without any catalog. */
+import { hasPositionProof } from '../../../migrations/readers/features/backups/target/position-proof.js';
 import type { Position } from '../../../schemas/backups/backup-policy.js';
 import { inOrder } from '../../../schemas/backups/snapshot-order.js';
 import { type BackupMethod, backupMethods, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import type { ListedSnapshot } from '../restic/restic.js';
 import { formatLabels, formatPosition, type Labels, parseLabels, parsePosition } from './labels.js';
-import { proveOrigin, provePosition } from './proofs.js';
+import { proveOrigin } from './proofs.js';
 
 export interface VolumeRepository {
   readonly recoveryKey: string;
@@ -26,14 +27,10 @@ export function volumeLabels(recoveryKey: string, repository: string, origin: Sn
   return formatLabels({ ...labels, proof: proveOrigin(recoveryKey, repository, labels) });
 }
 
-/** A worker can reuse a proof of release 0.3.0 with other labels, but only at a position that precedes all later ones. */
-function hasProof(labels: Labels, { recoveryKey, repository }: VolumeRepository): boolean {
-  const { position = '', proof } = labels;
-  if (proof === proveOrigin(recoveryKey, repository, labels)) return true;
-  return proof === provePosition(recoveryKey, repository, position);
-}
+const hasProof = (labels: Labels, { recoveryKey, repository }: VolumeRepository): boolean =>
+  labels['proof'] === proveOrigin(recoveryKey, repository, labels) || hasPositionProof(recoveryKey, repository, labels);
 
-/** A snapshot without a proven position, such as one of release 0.2.0, has no position and the weakest method. */
+/** A snapshot without a proven position may be forged, so it gets no position and the weakest method. */
 export function describeSnapshot(listed: ListedSnapshot, place: VolumeRepository): VolumeSnapshot {
   const { targetId, repository } = place;
   const labels = parseLabels(listed.tags);

@@ -87,14 +87,7 @@ export class RestoredClaims {
     }
     for (const { claims: keys, node } of this.#groups) {
       const claims = keys.map((key) => ({ name: splitKey(key).name, snapshot: this.#snapshots.get(key)!.id }));
-      // For a controller of release 0.2.0, which ignores the IDs.
-      const at = keys
-        .map((key) => this.#snapshots.get(key)!.time)
-        .sort()
-        .at(-1);
-      stderr.line(
-        `${(await runTransfer(client, namespace, { action: 'Restore', claims, node, at })).status?.message}.`,
-      );
+      stderr.line(`${(await runTransfer(client, namespace, { action: 'Restore', claims, node })).status?.message}.`);
     }
   }
 

@@ -9,7 +9,7 @@ export interface RecoveryJournal {
   readonly cluster: string;
   /** The time of the snapshot. */
   readonly time: string;
-  /** The UID of the run that made it. Absent in a journal of release 0.2.0. */
+  /** The UID of the run that made it. */
   readonly tag?: string;
   /** When its store was copied. */
   readonly made: string;

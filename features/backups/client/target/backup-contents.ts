@@ -1,4 +1,5 @@
 /** Finds out what a backup has of each thing that its workloads need, by looking into the target. */
+import { mayBeSnapshotOf } from '../../../../migrations/readers/schemas/backups/snapshot-claim.js';
 import type { ListedSnapshot } from '../../restic/restic.js';
 import { ResticError } from '../../restic/restic-error.js';
 import {
@@ -39,9 +40,8 @@ export async function checkContents(
   for (const item of inventory) {
     const { snapshots = [], expired = [] } = records.get(keyOf(item.namespace, item.name)) ?? {};
     const named = snapshots.findLast(({ targetId }) => targetId === target.id);
-    // A snapshot of release 0.2.0 does not say whose it is.
     const uid = uids.get(keyOf(item.namespace, item.name));
-    const ofClaim = (named?.claimUid ?? uid) === uid ? named : undefined;
+    const ofClaim = named && mayBeSnapshotOf(uid, named) ? named : undefined;
     const wanted = item.state === 'Accepted' ? undefined : item.kind === 'Claim' ? ofClaim : item.last;
     if (wanted) show(`Looking for snapshot ${++count} in the target`);
     const stored = wanted ? await listRepository(wanted, target) : [];

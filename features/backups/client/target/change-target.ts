@@ -1,5 +1,6 @@
 /** The steps of `troupe backup enable` that leave one target, and begin to use another. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { heldKeepOf } from '../../../../migrations/readers/features/backups/target/short-indexes.js';
 import { readPolicy, requirePolicy } from '../../cluster/stored-policy.js';
 import type { Restic } from '../../restic/restic.js';
 import { type ClusterHistory, readClusterHistory, writeRecord } from '../../target/cluster-repository.js';
@@ -58,6 +59,6 @@ export async function enterTarget(
   const last = snapshots.at(-1);
   const index = last && (await readIndex(restic, last.id));
   const head = isOwner ? headAt({ targetId, newest }) : null;
-  await adoptTarget(client, { snapshots, head, heldKeep: index?.heldKeep ?? index?.keep });
+  await adoptTarget(client, { snapshots, head, heldKeep: index && heldKeepOf(index) });
   return isOwner;
 }

@@ -1,11 +1,12 @@
 /** Reads the snapshots of the cluster's repository. Writes nothing to the target. */
+import { findRollbackDoubts } from '../../../../migrations/readers/features/backups/target/unordered-snapshots.js';
 import { accessTo, CLUSTER_REPOSITORY, type TargetAccess } from '../../restic/repository-access.js';
 import { Restic } from '../../restic/restic.js';
 import { type ClusterHistory, readClusterHistory } from '../../target/cluster-repository.js';
 import { LAYOUT, readIndex, type SnapshotIndex } from '../../target/snapshot-index.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import type { ObjectsSnapshot } from '../../../../schemas/backups/backup-policy.js';
-import { findById, shortId } from '../../../../schemas/backups/snapshot-order.js';
+import { findById } from '../../../../schemas/backups/snapshot-order.js';
 import { findSnapshot } from '../../../../schemas/backups/volume-backup.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
@@ -45,13 +46,7 @@ export async function findDoubts(restic: Restic, { snapshots, move }: ClusterHis
       `since ${move.time}, the cluster's backups go to ${other}. For the later ones, pass that with --target`,
     );
   }
-  const last = snapshots.at(-1);
-  const unordered = snapshots.findLast(({ position }) => !position);
-  if (last && unordered && parseTime(unordered.time) > parseTime(last.time))
-    doubts.push(
-      `the snapshot ${shortId(unordered)} has a later time (${unordered.time}), but release 0.2.0 wrote it, which may have been a replaced cluster. If you had rolled back to that release, select it with --snapshot`,
-    );
-  return doubts;
+  return [...doubts, ...findRollbackDoubts(snapshots)];
 }
 
 export class ClusterSnapshot {

@@ -1,10 +1,10 @@
 /** Reads all that a target has, without a cluster. */
+import { isSnapshotOf } from '../../../../migrations/readers/schemas/backups/snapshot-claim.js';
 import { findRepositories } from '../../restic/find-repositories.js';
 import { readClusterHistory } from '../../target/cluster-repository.js';
 import { findLostNamespaces, readIndex, type SnapshotIndex } from '../../target/snapshot-index.js';
 import { Limiter } from '../../../../runtime/process/limiter.js';
 import type { ObjectsSnapshot } from '../../../../schemas/backups/backup-policy.js';
-import { isSnapshotOf } from '../../../../schemas/backups/claim-backup.js';
 import type { VolumeSnapshot } from '../../../../schemas/backups/volume-backup.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { ClusterSnapshot, findDoubts } from './cluster-snapshot.js';
@@ -100,7 +100,7 @@ export function describeClaims(
       objects?.find((one) => typeOf(one) === CLAIM && one.metadata.name === name)?.metadata ??
       identityOfHostPath(name, records.get(name));
     const describe = (stored: VolumeSnapshot): StoredClaim['snapshots'][number] => {
-      // The catalog knows the method and the node of a snapshot of release 0.2.0.
+      // The catalog knows the method and the node even if the snapshot's labels do not prove them.
       const listed = records.get(name)?.snapshots?.find(({ id }) => id === stored.id);
       if (!objects) return { ...stored, state: 'NamespaceDeleted' };
       if (!claim) return { ...(listed ?? stored), state: 'ClaimDeleted' };

@@ -1,10 +1,8 @@
 import { tmpdir } from 'node:os';
 import test from 'ava';
-import { createPolicy } from '../../../../../cli/commands/backup/enable.js';
 import type { OpenTarget } from '../../../../../features/backups/client/target/open-target.js';
 import { checkFileName } from '../../../../../cli/commands/backup/save-file.js';
 import { verifyClaim } from '../../../../../cli/commands/backup/verify.js';
-import { type ClusterClient, ServerError } from '../../../../../client/cluster-client.js';
 import { ResticError } from '../../../../../features/backups/restic/restic-error.js';
 import type { ClaimBackup } from '../../../../../schemas/backups/claim-backup.js';
 import type { VolumeSnapshot } from '../../../../../schemas/backups/volume-backup.js';
@@ -15,13 +13,6 @@ test('a mistyped command is not taken for a file, except in a script', (t) => {
   t.throws(() => check('status'), { message: /troupe backup --help/ });
   for (const name of ['./verify', './status', 'monday', 'list1']) t.notThrows(() => check(name));
   t.notThrows(() => check('last', false));
-});
-
-test('enabling backups before the control plane is upgraded names the fix', async (t) => {
-  const client = {
-    json: () => Promise.reject(new ServerError({ code: 404 } as ServerError['status'])),
-  } as unknown as ClusterClient;
-  await t.throwsAsync(createPolicy(client, {}), { message: /finish its upgrade/ });
 });
 
 test('verification reports listed snapshots that the target lacks', async (t) => {
