@@ -60,13 +60,8 @@ function addSave(backup: Command): void {
   withOwnCluster(backup).argument('<file>').action(saveUnlessMistyped);
   withOwnCluster(backup.command('save'))
     .description('Save all objects and secrets, but no volumes, to a file')
-    .usage('[options] <file>')
-    .argument('[file]', 'File to create')
-    .action(async (file: string | undefined, options: OwnClusterOptions) => {
-      // Released scripts may write a file with this name.
-      if (file === undefined) return saveUnlessMistyped('save', options);
-      await (await import('./save-file.js')).saveFile(file, options);
-    });
+    .argument('<file>', 'File to create')
+    .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
 }
 
 function addPolicyCommands(backup: Command): void {

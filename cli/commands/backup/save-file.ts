@@ -11,23 +11,43 @@ import { networkFile } from '../../../server/node/machine-network.js';
 import { machineFiles } from '../../../server/node/persisted-machine.js';
 import { displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { isInteractive } from '../../../server/process/prompt.js';
 import { visibleCluster } from '../../../server/process/run-file.js';
-import { stderr } from '../../../server/process/terminal.js';
 import { troupeVersion } from '../../../server/process/version.js';
 import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
 import { readStartFlags, parseLastStart } from '../../flags/up/start-flags-of-backup.js';
 
 /** The commands that other backup tools have. */
-const GUESSED = ['create', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
+const GUESSED = [
+  'check',
+  'create',
+  'describe',
+  'fetch',
+  'forget',
+  'get',
+  'help',
+  'init',
+  'ls',
+  'pause',
+  'prune',
+  'remove',
+  'restore',
+  'rm',
+  'run',
+  'show',
+  'snapshots',
+  'start',
+  'status',
+  'stop',
+];
 
-/** A mistyped command would write all secrets to a file. Scripts may rely on such a name, so they only get a warning. */
-export function checkFileName(name: string, commands: readonly string[], refuses = isInteractive()): void {
-  const meant = /^[a-z-]+$/i.test(name) ? nearestWord(name.toLowerCase(), commands) : undefined;
-  if (!meant && !GUESSED.includes(name)) return;
-  const message = `"${name}" is not a command: see \`troupe backup ${meant ?? '--help'}\`, or write ./${name} for a file of that name`;
-  if (refuses) throw new Error(message);
-  stderr.line(`Warning: ${message}.`);
+/** Throws if the name may be a mistyped command, which would write all secrets to a file. */
+export function checkFileName(name: string, commands: readonly string[]): void {
+  const word = name.toLowerCase();
+  const meant = /^[a-z-]+$/.test(word) ? nearestWord(word, commands) : undefined;
+  if (!meant && !GUESSED.includes(word)) return;
+  throw new Error(
+    `"${name}" is not a command: see \`troupe backup ${meant ?? '--help'}\`, or write ./${name} for a file of that name`,
+  );
 }
 
 export async function saveFile(name: string, options: OwnClusterOptions): Promise<void> {

@@ -7,12 +7,11 @@ import { ResticError } from '../../../../../features/backups/restic/restic-error
 import type { ClaimBackup } from '../../../../../schemas/backups/claim-backup.js';
 import type { VolumeSnapshot } from '../../../../../schemas/backups/volume-backup.js';
 
-test('a mistyped command is not taken for a file, except in a script', (t) => {
-  const check = (name: string, refuses = true) => checkFileName(name, ['list', 'now', 'verify'], refuses);
+test('a mistyped command is not taken for a file', (t) => {
+  const check = (name: string) => checkFileName(name, ['list', 'now', 'verify']);
   t.throws(() => check('lsit'), { message: /troupe backup list.*\.\/lsit/ });
-  t.throws(() => check('status'), { message: /troupe backup --help/ });
+  for (const name of ['status', 'Prune']) t.throws(() => check(name), { message: /troupe backup --help/ });
   for (const name of ['./verify', './status', 'monday', 'list1']) t.notThrows(() => check(name));
-  t.notThrows(() => check('last', false));
 });
 
 test('verification reports listed snapshots that the target lacks', async (t) => {
