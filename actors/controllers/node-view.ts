@@ -1,6 +1,7 @@
 /** The controllers' view of a node. */
 import type { ViewSpec } from '../../runtime/views/view.js';
 import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
+import { isOutdatedNode } from '../../schemas/kinds/core/outdated-node.js';
 import type { Condition, Node, Taint } from '../../schemas/meta/object.js';
 import { milliOf } from '../../schemas/meta/quantity.js';
 import { parseTime } from '../../schemas/meta/time.js';
@@ -26,6 +27,8 @@ export interface NodeItem {
   readonly cpuMillis: number;
   /** The agent has not reached its container runtime since it started, so it reports no pods. */
   readonly lacksRuntime?: true;
+  /** The agent is older than the oldest supported release. */
+  readonly isOutdated?: true;
   readonly site?: string;
   /** The node is in a site, and its agent pulls new images before old pods stop. */
   readonly prePulls?: true;
@@ -79,6 +82,7 @@ export const nodesView: ViewSpec<NodeItem> = {
       createdMs: parseTime(metadata.creationTimestamp),
       cpuMillis: milliOf(status?.allocatable?.['cpu'] ?? 0),
       ...(conditions['Ready'] === 'False' && !status?.nodeInfo?.containerRuntimeVersion && { lacksRuntime: true }),
+      ...(isOutdatedNode(status) && { isOutdated: true }),
       ...siteFieldsOf(metadata),
       ...failureFieldsOf(object as Node),
       ...(labels[SITE_LABEL] && status?.declaredFeatures?.includes(PRE_PULL_FEATURE) && { prePulls: true }),

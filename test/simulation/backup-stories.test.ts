@@ -1,5 +1,6 @@
 /** The backup controller in a simulated cluster without random faults. */
 import test, { type ExecutionContext } from 'ava';
+import { OLDEST_PEER } from '../../schemas/release.js';
 import { API, BackupRig, CLAIMS, CORE, podSpecOf } from './backups/backup-rig.js';
 import { runStory } from './run-story.js';
 
@@ -295,4 +296,25 @@ story('a move does not part a pod from its other data on the node', async (t, ri
   await rig.createClaim('files', { storageClassName: '', volumeName: 'files' });
   await deploy(spec);
   t.regex(await move(rig), /^Failed: the same pods need claim default.files/);
+});
+
+story('an outdated node gets no job, and its backups, restores and moves fail until it is upgraded', async (t, rig) => {
+  const node = rig.nodeOf('data');
+  const reportVersion = (version: string) =>
+    rig.write('PATCH', `/api/v1/nodes/${node}/status`, {
+      status: { nodeInfo: { kubeletVersion: `v1.37.0+troupe.${version}` } },
+    });
+  await reportVersion('0.2.0');
+  rig.nodes.jobs.length = 0;
+  const refusal = new RegExp(`^Failed: .*node ${node} runs a version of Troupe older than .*: upgrade the node`);
+  t.regex(await backUp(rig), refusal);
+  t.regex(await restore(rig), refusal);
+  t.regex(await move(rig), refusal);
+  t.deepEqual(
+    rig.nodes.jobs.filter((job) => job.node === node),
+    [],
+  );
+  t.is(rig.own('volumebackups', 'default/data')!['status'].result, 'Failed');
+  await reportVersion(OLDEST_PEER);
+  t.regex(await backUp(rig), /^Complete/);
 });

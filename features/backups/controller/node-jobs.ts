@@ -1,8 +1,10 @@
 /** Runs the jobs of schemas/messages/backup-jobs.ts on nodes. */
+import type { NodeItem } from '../../../actors/controllers/node-view.js';
 import type { Bus } from '../../../bus/bus.js';
 import { nodeAskSubject } from '../../../bus/subjects.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { Random } from '../../../runtime/process/random.js';
+import type { View } from '../../../runtime/views/view.js';
 import { StatusError } from '../../../schemas/errors.js';
 import type {
   JobKind,
@@ -11,6 +13,7 @@ import type {
   JobState,
   SnapshotResult,
 } from '../../../schemas/messages/backup-jobs.js';
+import { OLDEST_PEER } from '../../../schemas/release.js';
 import { truncate } from '../../../schemas/text/truncate.js';
 import { BackupError } from './backup-error.js';
 
@@ -18,6 +21,7 @@ interface JobPorts {
   readonly bus: Pick<Bus, 'ask'>;
   readonly clock: Clock;
   readonly random: Random;
+  readonly nodes: View<NodeItem>;
   readonly stopping: AbortSignal;
 }
 
@@ -41,7 +45,9 @@ export class NodeJobs {
     request: JobRequest<K>,
     report?: ReportProgress,
   ): Promise<JobResult<K>> {
-    const { clock, random, stopping } = this.ports;
+    const { clock, random, nodes, stopping } = this.ports;
+    // A transfer that began before the control plane's upgrade must still release its volumes.
+    if (kind !== 'end') assertSupported(nodes, node);
     const [id, startedMs] = [random.uuid(), clock.monotonic()];
     try {
       for (let heardMs = startedMs; ; await sleep(clock, POLL_GAP_MS, stopping)) {
@@ -84,9 +90,16 @@ export class NodeJobs {
   }
 }
 
+/** An outdated agent would ignore the parts of a job that it does not know. Throws BackupError. */
+export function assertSupported(nodes: View<NodeItem>, name: string): void {
+  if (nodes.get(name)?.isOutdated)
+    throw new BackupError(`node ${name} runs a version of Troupe older than ${OLDEST_PEER}: upgrade the node`);
+}
+
+/** The agent does not know the job, or was built without backups. */
 export class UnsupportedNodeError extends BackupError {
   constructor(node: string) {
-    super(`the agent of node ${node} does not support these backups: upgrade it`);
+    super(`the agent of node ${node} does not support these backups: upgrade the node`);
   }
 }
 

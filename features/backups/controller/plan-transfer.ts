@@ -25,6 +25,7 @@ import {
   withSiblings,
 } from './backup-views.js';
 import { isReachable } from '../../../schemas/meta/node-terms.js';
+import { assertSupported } from './node-jobs.js';
 
 interface TransferPlan {
   readonly node: string;
@@ -165,6 +166,7 @@ function existingVolume(views: BackupViews, key: ObjectKey): TransferVolume {
 function assertReady({ nodes }: BackupViews, name: string, fix = ''): void {
   if (!isReady(nodes.get(name)))
     throw new BackupError(`node ${name} ${nodes.get(name) ? 'is not ready' : 'does not exist'}${fix}`);
+  assertSupported(nodes, name);
 }
 
 export function assertReplaceable(pod: Pod): void {

@@ -25,7 +25,7 @@ export async function openBackups(
   stopping: AbortSignal,
 ): Promise<BackupParts> {
   const views = await openViews(all);
-  const jobs = new NodeJobs({ ...deps, clock, stopping });
+  const jobs = new NodeJobs({ ...deps, clock, nodes: views.nodes, stopping });
   const controlNodes = new ControlNodes(jobs, views.nodes, deps.random);
   return { views, clock, jobs, controlNodes, turns: new SharedTurns(clock, views), stopping };
 }
