@@ -3,6 +3,7 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { requireDefaultDirectory } from '../../../client/find-cluster.js';
+import { acrossOutage } from '../../../client/outage.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import {
   ensureInstallation,
@@ -14,8 +15,8 @@ import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
-import { retryRequests } from '../../../client/retry-requests.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { isJournalOf } from '../../../migrations/readers/features/backups/client/recovery/journal-snapshot.js';
 import { flushTreeSync } from '../../../runtime/process/atomic-file.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { nodesOf } from '../../../schemas/fleet/machine-record.js';
@@ -75,7 +76,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
   const journal = existing && readJournal(existing);
   const isChosen = (options.at ?? options.snapshot) !== undefined;
-  const isRepeated = journal?.cluster === access.cluster && (!isChosen || isOfSnapshot(journal, snapshot));
+  const isRepeated = journal?.cluster === access.cluster && (!isChosen || isJournalOf(journal, snapshot.listed));
   if (isRepeated)
     progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
   const cluster = isRepeated ? existing! : await restoreObjects(snapshot, target, access.cluster, options);
@@ -85,10 +86,10 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   await workloads.restoreAdmittedHostPaths(restorer);
   if (isRepeated || !cluster.fleet) await ensureRunning(cluster, options);
   await withOwnClient(cluster, async (client) => {
-    const { spec } = await retryRequests(() => requirePolicy(client));
+    const { spec } = await acrossOutage(() => requirePolicy(client));
     const isResumed = spec.installation === ensureInstallation(cluster, new SystemRandom());
     if (!isResumed)
-      await retryRequests(async () => {
+      await acrossOutage(async () => {
         await patchPolicy(client, { suspend: true, target: access.target });
         await writeSecret(client, access);
         await concludeSourceRun(client, readJournal(cluster)!);
@@ -111,9 +112,6 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     conclude(time, claims, shortfalls);
   });
 }
-
-const isOfSnapshot = ({ tag, time }: RecoveryJournal, { listed }: ClusterSnapshot): boolean =>
-  time === listed.time && (tag ?? listed.tag) === listed.tag;
 
 /** Says "Restored" only if everything is back. `claims` has a line for each claim that stays down. */
 function conclude(time: string, claims: readonly string[], { down, gaps }: Shortfalls): void {

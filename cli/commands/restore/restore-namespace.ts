@@ -1,9 +1,9 @@
 /** `troupe restore --namespace`: brings one namespace back into the running cluster. Safe to repeat. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
-import { findObject } from '../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../client/resource-types.js';
 import { withClient } from '../../../client/with-client.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
+import { readRestoreMark } from '../../../migrations/readers/features/backups/client/namespace/restore-mark.js';
 import type { ObjectsSnapshot } from '../../../schemas/backups/backup-policy.js';
 import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
 import { shortId } from '../../../schemas/backups/snapshot-order.js';
@@ -141,7 +141,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
 
 /** Returns the annotation of an unfinished restore. Throws if the namespace is in use. */
 async function inspectNamespace(client: ClusterClient, name: string, isCopy: boolean): Promise<string | undefined> {
-  const metadata = (await findObject(client, `/api/v1/namespaces/${name}`))?.metadata;
+  const metadata = (await client.find(`/api/v1/namespaces/${name}`))?.metadata;
   if (metadata?.deletionTimestamp) throw new Error(`namespace ${name} is being deleted: wait until it is gone`);
   if (!metadata || metadata.annotations?.[RESTORING]) return metadata?.annotations?.[RESTORING];
   for (const { type } of await findStoredTypes(client, features)) {
@@ -156,11 +156,10 @@ async function inspectNamespace(client: ClusterClient, name: string, isCopy: boo
   return undefined;
 }
 
-/** Without flags, an unfinished restore continues with its backup. Release 0.2.0 noted only that backup's time. */
+/** Without flags, an unfinished restore continues with its backup. */
 function choiceOf({ at, snapshot }: SnapshotChoice, begun = ''): SnapshotChoice {
   if (at !== undefined || snapshot !== undefined) return { at, snapshot };
-  const [, time, id] = begun.split(' ');
-  return { at: time, snapshot: id };
+  return readRestoreMark(begun);
 }
 
 /** Skips the backups in which the namespace was already empty, was being deleted, or was being restored. */

@@ -1,5 +1,6 @@
 /** `troupe volume list`. */
-import { type ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { hasCode } from '../../../client/server-error.js';
 import { withClient } from '../../../client/with-client.js';
 import { describeDeletion } from '../../../schemas/kinds/storage/deletion-reasons.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
@@ -84,7 +85,7 @@ async function formatClaims(client: ClusterClient, { namespace, output }: ListOp
   return formatTable([['CLAIM', 'STATUS', 'VOLUME', 'CAPACITY', 'STORAGECLASS', 'NODE', 'USED'], ...rows]);
 }
 
-/** By the claim's key. Warns once of each cause of an unknown size. A server of release 0.2.0 measures nothing. */
+/** By the claim's key. Warns once of each cause of an unknown size. */
 async function readSizes(client: ClusterClient, namespace: string | undefined): Promise<Map<string, ClaimSize>> {
   const items = await client.get<ClaimSizeList>(VOLUME_USAGE_PATH, { namespace }).then(
     (list) => list.items,
@@ -105,9 +106,9 @@ async function readSizes(client: ClusterClient, namespace: string | undefined): 
 async function readClaims(client: ClusterClient, namespace: string | undefined): Promise<PersistentVolumeClaim[]> {
   const scope = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
   try {
-    return (await client.get<{ items: PersistentVolumeClaim[] }>(`/api/v1${scope}/persistentvolumeclaims`)).items;
+    return await client.list<PersistentVolumeClaim>(`/api/v1${scope}/persistentvolumeclaims`);
   } catch (error) {
-    if (namespace || !(error instanceof ServerError) || error.status.code !== 403) throw error;
+    if (namespace || !hasCode(error, 403)) throw error;
     return readClaims(client, client.namespace || 'default');
   }
 }
