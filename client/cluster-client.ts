@@ -4,7 +4,8 @@ import { StatusError } from '../schemas/errors.js';
 import type { KubeObject } from '../schemas/meta/object.js';
 import { assertSelfContained } from './kubeconfig/assert-self-contained.js';
 import { chooseServer } from './kubeconfig/choose-server.js';
-import { kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
+import { hasCredentials } from './kubeconfig/credential-source.js';
+import { isPlainHttp, kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
 import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
 import { isNamedKubeconfig, requireKubeconfig } from './kubeconfig-files.js';
 import { listInPages } from './list-in-pages.js';
@@ -80,7 +81,10 @@ export class ClusterClient {
       : { ...loaded, cluster: await chooseServer(loaded.cluster, environment) };
     const endpoint = kubeconfigEndpoint(config, environment);
     await endpoint();
-    return new ClusterClient(config, new ApiRequests(endpoint, 'troupe-k', { onWarning: printWarning, ...settings }));
+    const requestSettings = { onWarning: printWarning, ...settings };
+    if (isPlainHttp(config.cluster) && hasCredentials(config.user))
+      requestSettings.onWarning?.(`no credentials are sent to ${serverOf(config.cluster)}: use an https:// server`);
+    return new ClusterClient(config, new ApiRequests(endpoint, 'troupe-k', requestSettings));
   }
 
   get server(): string {

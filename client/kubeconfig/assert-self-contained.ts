@@ -7,7 +7,6 @@ const OUTSIDE_FIELDS: readonly string[] = [
   'exec',
   'auth-provider',
   'tokenFile',
-  'token-file',
   'client-certificate',
   'client-key',
   'certificate-authority',

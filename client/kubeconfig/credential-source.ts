@@ -1,5 +1,4 @@
 /** Chooses among a user's ways to authenticate, in kubectl's order. */
-import { readFileSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
 import type { Kubeconfig } from './load-kubeconfig.js';
@@ -15,6 +14,19 @@ export interface Credentials {
 
 /** Each call reads the files, or runs the plugin, again. Rejects with one line. */
 export type CredentialSource = () => Promise<Credentials>;
+
+const CREDENTIAL_FIELDS: readonly string[] = [
+  'token',
+  'tokenFile',
+  'username',
+  'client-certificate',
+  'client-certificate-data',
+  'exec',
+  'auth-provider',
+];
+
+export const hasCredentials = ({ fields }: Pick<KubeconfigEntry, 'fields'>): boolean =>
+  CREDENTIAL_FIELDS.some((name) => fields[name]);
 
 export function credentialSource(config: Kubeconfig, clock: Clock): CredentialSource {
   const { user } = config;
@@ -44,8 +56,7 @@ function authorizationOf(user: KubeconfigEntry): string | undefined {
 
 function readToken(user: KubeconfigEntry): string {
   const token = user.text('token');
-  // kubectl does not know this spelling, but earlier releases do.
-  if (!token && user.text('token-file')) return readFileSync(user.text('token-file'), 'utf8');
+  if (user.fields['token-file'] !== undefined) throw user.invalid('token-file is unknown: rename it to tokenFile');
   try {
     return user.content('tokenFile')?.trim() || token;
   } catch (error) {

@@ -18,6 +18,9 @@ export function serverOf(cluster: KubeconfigEntry): string {
   return url;
 }
 
+/** Such a server gets no credentials, as with kubectl, because anyone on the network could read them. */
+export const isPlainHttp = (cluster: KubeconfigEntry): boolean => /^http:/i.test(serverOf(cluster));
+
 /** `environment` has the proxy variables. Concurrent requests run a plugin once. Throws a one-line Error. */
 export function kubeconfigEndpoint(
   config: Kubeconfig,
@@ -30,8 +33,7 @@ export function kubeconfigEndpoint(
   const servername = cluster.text('tls-server-name');
   const impersonation = impersonationHeadersOf(user);
   const dial = proxyDialer(cluster, new URL(url), environment);
-  // kubectl sends no credentials without TLS. Earlier releases do if the cluster is marked as insecure.
-  const source = /^https:/i.test(url) || !rejectUnauthorized ? credentialSource(config, clock) : undefined;
+  const source = isPlainHttp(cluster) ? undefined : credentialSource(config, clock);
   let access: Promise<ApiAccess>;
   let current: Credentials | undefined;
   let untilMs = 0;

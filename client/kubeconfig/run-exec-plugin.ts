@@ -1,5 +1,4 @@
 /** Runs a credential plugin by the protocol `client.authentication.k8s.io`. */
-import { existsSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { awaitProgram } from '../../runtime/programs/await-program.js';
 import { startProgram } from '../../runtime/programs/start-program.js';
@@ -35,8 +34,7 @@ async function run(exec: KubeconfigEntry, cluster: KubeconfigEntry): Promise<Buf
   const info = { kind: 'ExecCredential', apiVersion: exec.text('apiVersion') || `${GROUP}/v1beta1`, spec };
   const variables = exec.entries('env').map((entry) => [entry.text('name'), entry.text('value')]);
   const command = exec.text('command');
-  // Earlier releases look for a relative path in the working directory.
-  const program = command.includes('/') && existsSync(exec.path('command')) ? exec.path('command') : command;
+  const program = command.includes('/') ? exec.path('command') : command;
   return runCredentialProgram(program, exec.list('args').map(String), {
     env: { ...process.env, ...Object.fromEntries(variables), KUBERNETES_EXEC_INFO: JSON.stringify(info) },
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],

@@ -44,5 +44,5 @@ export function findLeftData(
       return isOnNode ? `${start}: \`troupe volume list --deleted\` shows it afterwards` : [];
     });
   });
-  return texts.map((text) => ({ text, needsConsent: false }));
+  return texts.map((text) => ({ text }));
 }

@@ -17,8 +17,8 @@ type Workload = Manifest | KubeObject;
 
 export interface Doubt {
   readonly text: string;
-  /** Without a terminal, the deployment is refused. Otherwise this is a warning. */
-  readonly needsConsent: boolean;
+  /** The cause and the fix, if the deployment is refused without a terminal. Otherwise it gets a warning. */
+  readonly refusal?: string | undefined;
 }
 
 export interface Naming {
@@ -40,6 +40,7 @@ export interface Surroundings {
 
 /** Services mount these to reach the machine, not to store data. */
 const SYSTEM_PATH = /^\/($|(dev|proc|sys|run|var\/run|etc|usr|lib)(\/|$))/;
+const TWO_WRITERS = 'two writers can corrupt data: pass --yes to run both';
 
 const specOf = (workload: Workload) => templateOf(workload).spec!;
 const storageOf = (workload: Workload): string[] =>
@@ -77,7 +78,7 @@ export function checkArgument(
     );
 }
 
-/** `up wbe` would start a second copy of the whole project. Earlier releases allowed that, so scripts need no consent. */
+/** `up wbe` would start a second copy of the whole project. */
 export function findMistypedName(
   { project, directory }: LoadedProject,
   { mayBeMistyped }: Naming,
@@ -86,7 +87,12 @@ export function findMistypedName(
   const first = others.find((one) => directoryOf(one) === directory && stackOf(one) !== project.name);
   if (!mayBeMistyped || own.length > 0 || !first) return [];
   const text = `the file has no service ${project.name}, so this creates stack ${project.name} as a second copy of stack ${stackOf(first)}`;
-  return [{ text, needsConsent: false }];
+  return [
+    {
+      text,
+      refusal: `${project.name} may be mistyped: pass --project-name ${project.name} or --yes for a second stack`,
+    },
+  ];
 }
 
 export function findDoubts(loaded: LoadedProject, plan: Plan, naming: Naming, around: Surroundings): Doubt[] {
@@ -97,24 +103,24 @@ export function findDoubts(loaded: LoadedProject, plan: Plan, naming: Naming, ar
     const before = own.find((one) => serviceOf(one) === name);
     const origin = before && directoryOf(before);
     if (origin && origin !== loaded.directory && !isUnchanged(workloadStep))
-      doubts.push({ text: `this replaces service ${name}, which was deployed from ${origin}`, needsConsent: false });
+      doubts.push({ text: `this replaces service ${name}, which was deployed from ${origin}` });
     for (const path of storageOf(workload).filter((one) => !before || !storageOf(before).includes(one))) {
       const left = before && findLeftDirectory(before, workload, path);
       if (left)
         doubts.push({
           text: `service ${name} starts on the new directory ${path}, without the data of ${left}: move that there first`,
-          needsConsent: false,
         });
       const both = `service ${name} would write to ${path} at the same time as service`;
       for (const orphan of orphans.filter((one) => overlaps([path], storageOf(one))))
-        doubts.push({ text: `${both} ${serviceOf(orphan)}, which --remove-orphans deletes`, needsConsent: true });
+        doubts.push({ text: `${both} ${serviceOf(orphan)}, which --remove-orphans deletes`, refusal: TWO_WRITERS });
+      const isIntended =
+        naming.isNamed &&
+        naming.usualName === undefined &&
+        !overlaps(targetsOf(workload, path), images.of(workload) ?? []);
       for (const twin of others.filter((one) => mayRun(one) && isTwin(workload, one, path, around.localNode)))
         doubts.push({
           text: `${both} ${serviceOf(twin)} of stack ${stackOf(twin)} in namespace ${twin.metadata.namespace}: remove that stack first`,
-          needsConsent:
-            !naming.isNamed ||
-            naming.usualName !== undefined ||
-            overlaps(targetsOf(workload, path), images.of(workload) ?? []),
+          refusal: isIntended ? undefined : TWO_WRITERS,
         });
     }
     return doubts;

@@ -2,6 +2,7 @@
  * Lets one command at a time change a stack, with a Lease. A waiting command measures the Lease's age with its own
  * clock, so the clocks of different machines need not agree.
  */
+import type { ServerError } from '../../client/server-error.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
 import { uniqueName } from '../../schemas/stacks/object-names.js';
@@ -49,7 +50,10 @@ export class StackLock {
     api.beforeWrite = () => this.#confirm();
   }
 
-  /** Waits for other commands. Returns false if the namespace does not exist or is being deleted. Idempotent. */
+  /**
+   * Waits for other commands. Returns false if the namespace does not exist or is being deleted. Throws one line if the
+   * user may not take the Lease. Idempotent.
+   */
   async acquire(): Promise<boolean> {
     try {
       if (!this.#lease) await this.#take();
@@ -57,9 +61,7 @@ export class StackLock {
     } catch (error) {
       if (!hasCode(error, 403, 404)) throw error;
       if (error.status.code === 404 || error.message.includes('being terminated')) return false;
-      // Earlier releases needed no Leases, and their accounts must keep working.
-      this.options.reporter.warn(`another command could change the stack at the same time: ${error.status.message}`);
-      return true;
+      throw this.#explainRefusal(error);
     }
   }
 
@@ -72,6 +74,13 @@ export class StackLock {
     const { name, uid, resourceVersion } = this.#lease.metadata;
     const call = { body: { preconditions: { uid, resourceVersion } }, retry: 'never', silenceMs: RENEW_MS } as const;
     await this.#api.client.json('DELETE', this.#api.pathOf('Lease', name), call).catch(() => undefined);
+  }
+
+  #explainRefusal({ status, message }: ServerError): Error {
+    const needs = `get, create, update and delete leases.coordination.k8s.io in namespace ${this.#api.namespace}`;
+    return new Error(
+      `cannot lock stack ${this.stack}: ${status.message ?? message}. You must be able to ${needs}, as with the role edit`,
+    );
   }
 
   async #take(): Promise<void> {

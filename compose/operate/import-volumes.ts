@@ -75,7 +75,7 @@ export async function prepareVolumes(
     const left = await keepThoseInDocker(open.filter(({ live }) => !live)).catch(() => []);
     const textOf = ({ source, usage }: NamedVolume) =>
       `the stack's new volume lacks the data of Docker's volume ${source}${usage ? ` (${usage})` : ''}: \`up --import-volumes\` copies it, until a service has written to the new one`;
-    return resolveDoubts(left.map((volume) => ({ text: textOf(volume), needsConsent: false })));
+    return resolveDoubts(left.map((volume) => ({ text: textOf(volume) })));
   }
   const missing = open.filter((volume) => !chosen.includes(volume)).map(({ source }) => source);
   if (missing.length === all.length)
@@ -103,7 +103,7 @@ async function anonymousVolumesOf(
     ({ service, source, path }) =>
       `service ${service} starts without Compose's data of ${path}: to import it, mount a volume with \`name: ${source}\` there`,
   );
-  await resolveDoubts(texts.map((text) => ({ text, needsConsent: false })));
+  await resolveDoubts(texts.map((text) => ({ text })));
   return paired;
 }
 

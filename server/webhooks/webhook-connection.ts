@@ -1,19 +1,18 @@
 /** Reads a webhook's URL, CA and client credentials from a kubeconfig. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { hasCredentials } from '../../client/kubeconfig/credential-source.js';
 import type { TlsIdentity } from '../../runtime/services/https-call.js';
 import { type ImpersonationHeaders, impersonationHeadersOf } from '../../schemas/access/impersonation-headers.js';
 import { parseUrl } from '../../schemas/go/url.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
-import { stderr } from '../process/terminal.js';
 
 export interface WebhookConnection {
   readonly url: string;
   readonly proxyUrl: string | undefined;
   readonly tls: TlsIdentity;
   readonly token: string | undefined;
-  /** Used if there is no token. */
   readonly login: { readonly username: string; readonly password: string } | undefined;
   /** The user's `as` and related fields, as written and as headers. */
   readonly impersonation: { readonly fields: JsonObject; readonly headers: ImpersonationHeaders | undefined };
@@ -29,15 +28,20 @@ function entryOf(config: JsonObject, list: string, part: string, name: unknown):
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** Earlier releases start with these fields, so they are no error. */
-function warnOfIgnored(file: string, user: JsonObject): void {
-  const warn = (field: string, advice: string) => stderr.line(`Warning: ${file}: ${field} is ignored: ${advice}.`);
-  for (const field of ['exec', 'auth-provider'])
-    if (user[field]) warn(field, 'give the webhook a token, a password or a client certificate');
-  if (user['username'] && (user['token'] || user['tokenFile'])) warn('username', 'the token is sent instead');
+/** Refuses credentials that would not be sent. */
+function checkCredentials(file: string, user: JsonObject, scheme: string): void {
+  const unsupported = ['exec', 'auth-provider', 'token-file'].find((field) => user[field]);
+  if (unsupported)
+    throw new Error(
+      `${file}: a webhook cannot use ${unsupported}: replace it with token, tokenFile, a password or a client certificate`,
+    );
+  if (user['username'] && (user['token'] || user['tokenFile']))
+    throw new Error(`${file}: a webhook cannot use both a token and a username: remove one of them`);
+  if (scheme === 'http' && hasCredentials({ fields: user }))
+    throw new Error(`${file}: credentials are not sent without TLS: use an https:// server, or remove them`);
 }
 
-/** Throws an Error that says what the kubeconfig lacks. */
+/** Throws an Error that says what is wrong with the kubeconfig. */
 export function readWebhookConnection(file: string, schemes: readonly string[] = ['https:']): WebhookConnection {
   const config = readSettings(readFileSync(file));
   if (!isJsonObject(config)) throw new Error(`${file} is not a valid kubeconfig`);
@@ -53,8 +57,8 @@ export function readWebhookConnection(file: string, schemes: readonly string[] =
     if (typeof data === 'string') return Buffer.from(data, 'base64').toString();
     return typeof named === 'string' ? readFileSync(path.resolve(path.dirname(file), named), 'utf8') : undefined;
   };
-  warnOfIgnored(file, user);
-  const { token, tokenFile } = user;
+  checkCredentials(file, user, url.scheme);
+  const tokenInFile = user['tokenFile'] ? text(user, 'tokenFile')?.trim() : undefined;
   const [username, password] = [textOf(user['username']), textOf(user['password'])];
   const fields = Object.fromEntries(Object.entries(user).filter(([name]) => /^as(-|$)/.test(name)));
   return {
@@ -69,11 +73,6 @@ export function readWebhookConnection(file: string, schemes: readonly string[] =
       rejectUnauthorized: skipsVerification !== true,
       servername: textOf(cluster['tls-server-name']) || undefined,
     },
-    token:
-      typeof token === 'string'
-        ? token
-        : typeof tokenFile === 'string'
-          ? readFileSync(tokenFile, 'utf8').trim()
-          : undefined,
+    token: tokenInFile || textOf(user['token']) || undefined,
   };
 }

@@ -129,8 +129,10 @@ function doubtResolver({ yes, dryRun }: DeployFlags): (doubts: readonly Doubt[])
     if (yes) return;
     if (isInteractive() && !dryRun) {
       if (texts.length > 0 && !(await confirm('Deploy anyway?', false))) throw new Error('no service was changed');
-    } else if (doubts.some(({ needsConsent }) => needsConsent))
-      throw new Error('no service was changed, because two writers can corrupt data: pass --yes to run both');
+      return;
+    }
+    const refusal = doubts.find((doubt) => doubt.refusal !== undefined)?.refusal;
+    if (refusal !== undefined) throw new Error(`no service was changed, because ${refusal}`);
   };
 }
 

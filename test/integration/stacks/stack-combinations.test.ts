@@ -85,8 +85,10 @@ on('a rollback undoes a rename that worked only at the second attempt', async (t
   t.regex((await stack.ok('rollback retried')).stdout, /^before +restored +running/m);
 });
 
-on('up warns that a mistyped service names a second stack', async (t, { troupe }) => {
+on('up starts a second stack for a mistyped service only with consent', async (t, { troupe }) => {
   const { stack } = aProject(troupe, 'typed', { services: { web: app('one') } });
   await stack.ok('up');
-  t.regex((await stack.ok('up --dry-run wbe')).stderr, /no service wbe, .* second copy of stack typed/);
+  t.regex(await stack.fails('up wbe'), /no service wbe, .* second copy of stack typed[^]*--project-name wbe or --yes/);
+  t.notRegex((await stack.ok('ls')).stdout, /wbe/);
+  for (const line of ['up --yes wbe', 'up --project-name wbe', 'deploy wbe']) await stack.ok(`${line} --dry-run`);
 });

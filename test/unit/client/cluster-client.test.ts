@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import https from 'node:https';
 import { tmpdir } from 'node:os';
@@ -11,17 +11,16 @@ import { execInPod } from '../../../cli/commands/k/exec.js';
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { followInCommand } from '../../../client/follow-in-command.js';
 import { kubeconfigEndpoint } from '../../../client/kubeconfig/kubeconfig-endpoint.js';
+import { acrossOutage } from '../../../client/outage.js';
 import { ApiRequests } from '../../../client/transport/api-requests.js';
 import type { RetryPolicy } from '../../../client/transport/retry-rules.js';
-import { setWarningOutput } from '../../../client/warnings.js';
-import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
 import { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
-import type { Clock } from '../../../runtime/process/clock.js';
 import { forwardProxy, listenForTest } from '../../harness/servers/forward-proxy.js';
 import { ManualClock } from '../../harness/stage/manual-clock.js';
 import { tlsFiles } from '../../harness/fixtures/tls-files.js';
+import { SkippingClock } from '../../harness/stage/skipping-clock.js';
 
 type Answer = (response: ServerResponse) => unknown;
 
@@ -37,26 +36,23 @@ const status =
   (response) =>
     response.writeHead(code, seconds === undefined ? {} : { 'retry-after': String(seconds) }).end();
 
+const { certificatePem: cert, keyPem: key, caPem } = await tlsFiles();
+
 /** The server repeats the last answer. The clock records pauses instead of waiting. */
 async function aServer(t: ExecutionContext, ...answers: Answer[]) {
   const seen: IncomingMessage[] = [];
-  const server = createServer((request, response) => (answers[seen.push(request) - 1] ?? answers.at(-1)!)(response));
+  const server = https.createServer({ cert, key }, (request, response) =>
+    (answers[seen.push(request) - 1] ?? answers.at(-1)!)(response),
+  );
   server.keepAliveTimeout = 0; // On a busy machine it would close the connection between two attempts.
   const port = await listenForTest(t, server);
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-client-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
-  const pauses: number[] = [];
+  const clock = new SkippingClock();
   const warnings: string[] = [];
-  const now = () => pauses.reduce((sum, ms) => sum + ms, 0);
-  const after: Clock['after'] = (ms, fn) => {
-    pauses.push(ms);
-    const timer = setImmediate(fn);
-    return { cancel: () => clearImmediate(timer) };
-  };
-  const clock = { now, monotonic: now, after };
   const connect = (user: object = {}, fields: object = {}) => {
     const kubeconfig = path.join(directory, 'config');
-    const cluster = { server: `http://127.0.0.1:${port}`, 'insecure-skip-tls-verify': true, ...fields };
+    const cluster = { server: `https://127.0.0.1:${port}`, 'insecure-skip-tls-verify': true, ...fields };
     const contexts = [{ name: 'a', context: { cluster: 'a', user: 'a' } }];
     writeFileSync(
       kubeconfig,
@@ -65,7 +61,7 @@ async function aServer(t: ExecutionContext, ...answers: Answer[]) {
     return ClusterClient.connect({ kubeconfig, context: 'a' }, { clock, onWarning: (text) => warnings.push(text) });
   };
   const tokens = () => seen.map(({ headers }) => headers.authorization?.slice('Bearer '.length));
-  return { server, port, directory, seen, tokens, pauses, warnings, clock, connect };
+  return { server, port, directory, seen, tokens, pauses: clock.pauses, warnings, clock, connect };
 }
 
 const backOff = [250, 500, 1_000, 2_000, 4_000, 4_000];
@@ -124,13 +120,7 @@ test('a request that times out, or whose client is closed, is not repeated', asy
 test("a fleet's own retries recognize the client's errors, and its wait ends at the first change", async (t) => {
   const { connect } = await aServer(t, reset, status(503), ok, (response) => response.write('{"type":"ADDED"}\n'));
   const client = await connect();
-  t.deepEqual(
-    await retryRequests(
-      () => client.json('PUT', '/'),
-      async () => {},
-    ),
-    {},
-  );
+  t.deepEqual(await acrossOutage(() => client.json('PUT', '/'), new SkippingClock()), {});
   await new FleetRecords(client).waitForChange('1', 3_600);
 });
 
@@ -182,17 +172,22 @@ test("a plugin's output is limited", async (t) => {
   await t.throwsAsync(connect({ exec: { command: 'cat', args: ['/dev/zero'] } }), { message: /exceeds 1 MiB$/ });
 });
 
-test('a replaced token file is read again, in each spelling that a release has accepted', async (t) => {
-  const { connect, directory, tokens, seen } = await aServer(t, status(401), ok);
+test('a replaced token file is read again, and the misspelling token-file is refused', async (t) => {
+  const { connect, directory, tokens } = await aServer(t, status(401), ok);
   const file = path.join(directory, 'token');
-  for (const field of ['tokenFile', 'token-file']) {
-    seen.length = 0;
-    writeFileSync(file, 'old');
-    const client = await connect({ [field]: file });
-    writeFileSync(file, 'new');
-    await client.get('/');
-    t.deepEqual(tokens(), ['old', 'new']);
-  }
+  writeFileSync(file, 'old');
+  const client = await connect({ tokenFile: file });
+  writeFileSync(file, 'new');
+  await client.get('/');
+  t.deepEqual(tokens(), ['old', 'new']);
+  await t.throwsAsync(connect({ 'token-file': file }), { message: /rename it to tokenFile$/ });
+});
+
+test("a plugin's relative path does not start at the working directory", async (t) => {
+  const { connect } = await aServer(t, ok);
+  const command = './package.json'; // Running it would fail for lack of permission.
+  t.true(existsSync(command));
+  await t.throwsAsync(connect({ exec: { command } }), { message: /it is not installed/ });
 });
 
 test('a token file is read again after ten seconds, even if the server still accepts the old token', async (t) => {
@@ -209,17 +204,19 @@ test('a token file is read again after ten seconds, even if the server still acc
   t.is((await endpoint()).authorization, 'Bearer new');
 });
 
-test('no credentials are sent without TLS, unless the cluster is marked as insecure', async (t) => {
-  const { connect, tokens } = await aServer(t, ok);
-  for (const isInsecure of [false, true])
-    await (await connect({ token: 't' }, { 'insecure-skip-tls-verify': isInsecure })).get('/');
-  t.deepEqual(tokens(), [undefined, 't']);
+test('no credentials are sent without TLS, even if the cluster is marked as insecure', async (t) => {
+  const { connect, warnings } = await aServer(t, ok);
+  const echo = createServer(({ headers }, response) => response.end(JSON.stringify(headers.authorization ?? 'none')));
+  const server = `http://127.0.0.1:${await listenForTest(t, echo)}`;
+  for (const user of [{}, { token: 't' }, { username: 'jane', password: 'p' }])
+    t.is(await (await connect(user, { server })).get('/'), 'none');
+  t.deepEqual(warnings, Array(2).fill(`no credentials are sent to ${server}: use an https:// server`));
 });
 
 test('streams, the dashboard, the doctor and the proxy of a member use proxy-url', async (t) => {
   const { connect, port, seen } = await aServer(t, status(403));
   const { url, targets } = await forwardProxy(t, port);
-  const client = await connect({}, { 'proxy-url': url });
+  const client = await connect({}, { 'proxy-url': url, 'certificate-authority-data': btoa(caPem) });
   await t.throwsAsync(execInPod(client, '/pod', ['true'], {}), { instanceOf: ServerError });
   await t.throwsAsync(new KubeconfigBackend(client).identify());
   await requestAnonymously(client, '/');
@@ -231,18 +228,20 @@ test('streams, the dashboard, the doctor and the proxy of a member use proxy-url
   t.deepEqual([seen.length, targets.length], [4, 4]);
 });
 
-test('a failing proxy is bypassed with a warning if a variable names it, but not if proxy-url does', async (t) => {
+test('a failing or invalid proxy is never bypassed, and the error names NO_PROXY if that would help', async (t) => {
   const { connect, port, seen } = await aServer(t, ok);
-  const proxy = `http://127.0.0.1:${(await aServer(t, reset)).port}`;
+  const failing = createServer().on('connection', (socket) => socket.destroy());
+  const proxy = `http://127.0.0.1:${await listenForTest(t, failing)}`;
   await t.throwsAsync((await connect({}, { 'proxy-url': proxy })).json('POST', '/'), { message: /proxy 127/ });
-  t.is(seen.length, 0);
-  const lines: string[] = [];
-  setWarningOutput((line) => lines.push(line));
   // This address reaches the test's server, but does not count as loopback.
-  const { config } = await connect({}, { server: `http://0.0.0.0:${port}` });
-  for (const env of [{ HTTP_PROXY: proxy, NO_PROXY: '0.0.0.0' }, { HTTP_PROXY: proxy }])
-    await new ApiRequests(kubeconfigEndpoint(config, env), 'test').json('GET', '/');
-  t.regex(lines.join('\n'), /^Warning: proxy 127.* add 0.0.0.0 to NO_PROXY$/);
+  const { config } = await connect({}, { server: `https://0.0.0.0:${port}` });
+  const get = async (env: NodeJS.ProcessEnv): Promise<unknown> =>
+    new ApiRequests(kubeconfigEndpoint(config, env), 'test').json('GET', '/');
+  await t.throwsAsync(get({ HTTPS_PROXY: proxy }), { message: /proxy 127.* add 0.0.0.0 to NO_PROXY/ });
+  await t.throwsAsync(get({ HTTPS_PROXY: 'ftp://proxy' }), { message: /^HTTPS_PROXY is not a valid proxy URL/ });
+  t.is(seen.length, 0);
+  await get({ HTTPS_PROXY: proxy, NO_PROXY: '0.0.0.0' });
+  t.is(seen.length, 1);
 });
 
 const pods = { apiVersion: 'v1', kind: 'Pod', path: '/pods?' };
@@ -297,7 +296,6 @@ test('a watch that ends at once without an event is not repeated from the same v
 });
 
 test('the error for an unknown certificate behind a proxy names the proxy as a cause', async (t) => {
-  const { certificatePem: cert, keyPem: key } = await tlsFiles();
   const port = await listenForTest(t, https.createServer({ cert, key }));
   const { url } = await forwardProxy(t, port);
   const { connect } = await aServer(t, ok);

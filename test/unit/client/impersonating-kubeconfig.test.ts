@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,11 +12,14 @@ import { execInPod } from '../../../cli/commands/k/exec.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
+import { tlsFiles } from '../../harness/fixtures/tls-files.js';
+
+const { certificatePem: cert, keyPem: key, caPem } = await tlsFiles();
 
 /** Records the identity headers of each request. */
 async function aServer(t: ExecutionContext, user: object) {
   const seen: object[] = [];
-  const server = createServer(({ headersDistinct }, response) => {
+  const server = createServer({ cert, key }, ({ headersDistinct }, response) => {
     const identity = Object.entries(headersDistinct).filter(([name]) => /^(impersonate-|authorization)/.test(name));
     seen.push(Object.fromEntries(identity));
     response.setHeader('connection', 'close').end('{"status":{"userInfo":{}}}');
@@ -27,9 +30,9 @@ async function aServer(t: ExecutionContext, user: object) {
     server.close();
     rmSync(directory, { recursive: true });
   });
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const config = {
-    clusters: [{ name: 'a', cluster: { server: url, 'insecure-skip-tls-verify': true } }],
+    clusters: [{ name: 'a', cluster: { server: url, 'certificate-authority-data': btoa(caPem) } }],
     users: [
       { name: 'unused', user: { 'as-groups': 'invalid' } },
       { name: 'a', user: { token: 't', ...user } },

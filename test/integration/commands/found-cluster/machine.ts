@@ -5,11 +5,12 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer } from 'node:https';
 import path from 'node:path';
 import { FLEET_FILE } from '../../../../schemas/fleet/machines.js';
 import { encodeJoinToken } from '../../../../schemas/fleet/join-token.js';
 import { runningCluster } from '../../../../server/process/run-file.js';
+import { tlsFiles } from '../../../harness/fixtures/tls-files.js';
 import { directoryOf } from '../../../harness/releases/release.js';
 import { root } from '../../../harness/source-rules.js';
 import type { ClusterName } from './decisions.js';
@@ -36,7 +37,7 @@ function write(file: string, content: object | string, mode = 0o600): string {
 }
 
 function writeKubeconfig(name: ClusterName, token: string): void {
-  const cluster = { server: `http://127.0.0.1:${PORTS[name]}`, 'insecure-skip-tls-verify': true };
+  const cluster = { server: `https://127.0.0.1:${PORTS[name]}`, 'insecure-skip-tls-verify': true };
   write(KUBECONFIGS[name], {
     'current-context': 'a',
     contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
@@ -85,8 +86,9 @@ export class Machine {
   }
 
   async listen(): Promise<void> {
+    const { certificatePem: cert, keyPem: key } = await tlsFiles();
     for (const [name, port] of Object.entries(PORTS)) {
-      const server = createServer(({ headers }, response) => {
+      const server = createServer({ cert, key }, ({ headers }, response) => {
         if (headers.authorization === `Bearer ${this.#run}`) this.onRequest(name as ClusterName);
         response.writeHead(400, { 'content-type': 'application/json' });
         response.end(JSON.stringify({ kind: 'Status', code: 400, reason: 'BadRequest', message: 'recorded' }));

@@ -2,8 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer } from 'node:https';
 import path from 'node:path';
+import { tlsFiles } from '../../../harness/fixtures/tls-files.js';
 
 const NOBODY = 65_534;
 const PORT = 7004;
@@ -34,7 +35,8 @@ export class Strangers {
   #requests = 0;
 
   async start(): Promise<void> {
-    const server = createServer((_, response) => {
+    const { certificatePem: cert, keyPem: key } = await tlsFiles();
+    const server = createServer({ cert, key }, (_, response) => {
       this.#requests++;
       response.writeHead(400).end();
     });
@@ -88,7 +90,7 @@ export function writeKubeconfig(directory: string, credentials: Credentials, uid
   writeAs(uid, `${directory}/admin.kubeconfig`, {
     'current-context': 'a',
     contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
-    clusters: [{ name: 'a', cluster: { server: `http://127.0.0.1:${PORT}`, 'insecure-skip-tls-verify': true } }],
+    clusters: [{ name: 'a', cluster: { server: `https://127.0.0.1:${PORT}`, 'insecure-skip-tls-verify': true } }],
     users: [{ name: 'a', user: USERS[credentials] }],
   });
 }
@@ -105,7 +107,7 @@ async function startImitation(uid: number, wrapper: readonly string[], words: re
 
 function writeRunFile(directory: string, pid: number, uid: number): void {
   const startTicks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[21];
-  writeAs(uid, `${directory}/run.json`, { pid, startTicks, url: `http://127.0.0.1:${PORT}`, runtime: 'simulated' });
+  writeAs(uid, `${directory}/run.json`, { pid, startTicks, url: `https://127.0.0.1:${PORT}`, runtime: 'simulated' });
 }
 
 function writeAs(uid: number, file: string, content: object | string): void {

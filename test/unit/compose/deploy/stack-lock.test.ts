@@ -1,8 +1,9 @@
 import test from 'ava';
-import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import { ServerError } from '../../../../client/cluster-client.js';
 import { StackApi } from '../../../../compose/deploy/stack-api.js';
 import { StackLock } from '../../../../compose/deploy/stack-lock.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { stubClient } from '../../../harness/stage/stub-client.js';
 
 /** A server with one Lease, and commands whose connections can fail. */
 function aCluster() {
@@ -22,11 +23,12 @@ function aCluster() {
     const link = { loses: '' };
     const json = async (method: string, where: string, call?: any) => {
       if (link.loses === 'requests') throw new Error('no connection');
+      if (link.loses === 'permission') throw new ServerError({ code: 403, message: 'leases is forbidden' });
       const result = where.includes('leases') ? serve(method, call?.body) : writers.push(holder);
       if (link.loses === 'responses') throw new Error('no response');
       return result;
     };
-    const api = new StackApi({ json } as ClusterClient, 'shop');
+    const api = new StackApi(stubClient(json), 'shop');
     const lock = new StackLock(api, 'shop', {
       holder,
       clock,
@@ -67,6 +69,14 @@ test("a command that was cut off writes nothing after another took over, and lea
   await t.throwsAsync(first.write(), { message: /another command has taken over/ });
   await first.lock.release();
   t.deepEqual([writers, holder()], [['second'], 'second']);
+});
+
+test('a command that may not take the Lease fails, and names the permission', async (t) => {
+  const { first } = aCluster();
+  first.link.loses = 'permission';
+  await t.throwsAsync(first.lock.acquire(), {
+    message: /^cannot lock stack shop: leases is forbidden.* delete leases.coordination.k8s.io in namespace shop/,
+  });
 });
 
 for (const lost of ['requests', 'responses'])

@@ -68,7 +68,7 @@ test('stored settings embed the files that they reference, directly or through o
     'ca.crt': 'a CA',
     hook: JSON.stringify({
       clusters: [{ cluster }],
-      users: [{ user: { token: 'secret', username: 'u', password: 'p', as: 'a', 'as-groups': ['b'] } }],
+      users: [{ user: { token: 'secret', as: 'a', 'as-groups': ['b'] } }],
     }),
     'images.yaml': 'imagePolicy: { kubeConfigFile: hook }',
     'admission.yaml': JSON.stringify({
