@@ -8,11 +8,11 @@ import { hasCredentials } from './kubeconfig/credential-source.js';
 import { isPlainHttp, kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
 import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
 import { isNamedKubeconfig, requireKubeconfig } from './kubeconfig-files.js';
-import { listInPages } from './list-in-pages.js';
+import { listInPages, listWithVersion, type VersionedList } from './list-in-pages.js';
 import { startCommand } from './start-command.js';
 import { ConnectionError } from './transport/api-connections.js';
 import { ApiRequests, type HttpCall, type RequestSettings } from './transport/api-requests.js';
-import { PAGE_ITEMS } from './transport/read-pages.js';
+import { PAGE_ITEMS, type ReadPage } from './transport/read-pages.js';
 import { printWarning } from './warnings.js';
 import { ignoring, ServerError, type Status } from './server-error.js';
 
@@ -117,10 +117,12 @@ export class ClusterClient {
 
   /** Like `list`, but holds only one page at a time. */
   listEach<T = KubeObject>(where: string, query?: Call['query'], call: ListCall = {}): AsyncGenerator<T> {
-    const { pageItems = PAGE_ITEMS, ...rest } = call;
-    return listInPages<T>((token) =>
-      this.json('GET', where, { ...rest, query: { ...query, limit: String(pageItems), continue: token } }),
-    );
+    return listInPages(pageReader<T>(this, where, query, call));
+  }
+
+  /** Like `list`, with a version from which a watch can start. */
+  listWithVersion<T = KubeObject>(where: string, query?: Call['query']): Promise<VersionedList<T>> {
+    return listWithVersion(pageReader<T>(this, where, query));
   }
 
   /**
@@ -144,6 +146,12 @@ export class ClusterClient {
   close(): void {
     this.requests.close();
   }
+}
+
+function pageReader<T>(client: ClusterClient, where: string, query: Call['query'], call: ListCall = {}): ReadPage<T> {
+  const { pageItems = PAGE_ITEMS, ...rest } = call;
+  return (token) =>
+    client.json('GET', where, { ...rest, query: { ...query, limit: String(pageItems), continue: token } });
 }
 
 export function queryText(query: Call['query'] = {}): string {

@@ -27,6 +27,11 @@ export interface Wait extends Polling {
 
 export class WaitTimeoutError extends Error {}
 
+/** A rejection handler for a wait whose deadline is no failure. */
+export function ignoreTimeout(error: unknown): undefined {
+  if (!(error instanceof WaitTimeoutError)) throw error;
+}
+
 /**
  * Repeats `check` until it returns something other than `Pending`, and resolves with that. Checks at least once, and
  * does not interrupt a check. Rejects with `WaitTimeoutError` at the deadline, or with the tolerated error of the last

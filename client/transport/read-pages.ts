@@ -10,8 +10,10 @@ export interface Page<T> {
   readonly items: readonly T[] | null;
 }
 
-/** Calls `read` with each page's continue token, which is undefined for the first. */
-export async function* readPages<T>(read: (token: string | undefined) => Promise<Page<T>>): AsyncGenerator<Page<T>> {
+/** Gets a page's continue token, which is undefined for the first. */
+export type ReadPage<T> = (token: string | undefined) => Promise<Page<T>>;
+
+export async function* readPages<T>(read: ReadPage<T>): AsyncGenerator<Page<T>> {
   let token: string | undefined;
   for (let pages = 0; pages < PAGES_MAX; pages++) {
     const page = await read(token);

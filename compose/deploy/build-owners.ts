@@ -2,11 +2,11 @@
  * Stacks and clusters that share a Docker Engine may use the same build, and cannot see each other. So each stack adds a
  * tag of its own to the builds that it deploys, and the last one to remove its tag deletes the build.
  */
+import { ignoring } from '../../client/server-error.js';
 import { hashOf } from '../../schemas/stacks/object-names.js';
 import type { ImageFact } from '../convert/conversion.js';
 import type { Docker } from './docker-command.js';
 import type { RollbackRun } from './roll-back-stack.js';
-import { ignoring } from './stack-api.js';
 
 export interface OwnBuild {
   /** Such as `shop-web:ID`. */

@@ -1,11 +1,12 @@
 /** Finds whether a namespace can have claims that the file does not ask for. Without them, the nodes keep the data. */
+import { ignoring } from '../../client/server-error.js';
 import { isFederated, isForSites } from '../../schemas/federation/federated-namespace.js';
 import { builtInStorageClass } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import { DEFAULT_SIZE } from '../../schemas/stacks/default-size.js';
 import { claimSpecOf } from '../convert/claim-spec.js';
-import { CLAIM, ignoring, type StackApi } from './stack-api.js';
+import { CLAIM, type StackApi } from './stack-api.js';
 
 export interface ClaimSupport {
   /** Claims of the default class. */

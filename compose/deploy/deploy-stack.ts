@@ -195,7 +195,7 @@ async function watchStack(watched: WatchedObjects, stack: string, plan: Plan, su
   if (kinds.has('Deployment')) kinds.add('ReplicaSet');
   if (plan.services.some(({ ports }) => ports.some(({ via }) => via !== 'hostPort'))) kinds.add('Service');
   // In a new namespace there is nothing to list, so the watches open while the first objects are written.
-  const listed = survey.tenancy === 'new' ? { items: [], metadata: { resourceVersion: '0' } } : undefined;
+  const listed = survey.tenancy === 'new' ? { items: [], resourceVersion: '0' } : undefined;
   await Promise.all([
     ...[...kinds].map((kind) => watched.watch(kind as Kind, selectorOf(stack), listed)),
     watched.watch('Event', {}, listed),

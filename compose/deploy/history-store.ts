@@ -1,4 +1,5 @@
 /** Stores a stack's revisions in Secrets, as compressed JSON, and copies of the Secrets and ConfigMaps of old versions. */
+import { hasCode, ignoring } from '../../client/server-error.js';
 import { HUB_ONLY_ANNOTATION } from '../../schemas/federation/federated-namespace.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -6,7 +7,7 @@ import { hashOf, uniqueName } from '../../schemas/stacks/object-names.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import type { Manifest } from '../convert/conversion.js';
 import { type History, type Revision, REVISIONS_MAX } from './revisions.js';
-import { hasCode, ignoring, type StackApi } from './stack-api.js';
+import type { StackApi } from './stack-api.js';
 import { idOf } from './stack-objects.js';
 
 const REVISION_TYPE = 'stack.troupe.dev/revision.v1';

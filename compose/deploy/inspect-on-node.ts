@@ -1,6 +1,7 @@
 /** Has a node pull an image, report its VOLUME paths or check a host path, with a pod that runs nothing. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { ServerError } from '../../client/cluster-client.js';
+import { ignoring } from '../../client/server-error.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Event, Pod, PodSpec, Volume } from '../../schemas/meta/object.js';
 import { containerOptionsAnnotation } from '../../schemas/stacks/container-options.js';
@@ -8,7 +9,7 @@ import { hashOf } from '../../schemas/stacks/object-names.js';
 import { pathsInMessage } from '../../schemas/stacks/undeclared-volumes.js';
 import type { Manifest } from '../convert/conversion.js';
 import { isFirstStall } from './pod-state.js';
-import { ignoring, type StackApi } from './stack-api.js';
+import { lacksServiceAccount, type StackApi } from './stack-api.js';
 
 /** The label of such pods. One that an interrupted command has left is used or replaced by the next. */
 export const INSPECTION = 'stack.troupe.dev/inspection';
@@ -66,47 +67,57 @@ export async function inspectOnNode(
   let pod = await create(api, inspectionPod({ ...inspection, spec: light }));
   if (typeof pod === 'string' && spec.containers[0]!.resources) pod = await create(api, inspectionPod(inspection));
   if (typeof pod === 'string') return { cause: pod };
-  const listEvents = async () =>
-    (await api.list('Event', { fieldSelector: `involvedObject.uid=${pod.metadata.uid}` })).items as Event[];
   try {
-    for (let endMs = deadlineMs; performance.now() < endMs;) {
-      const events = await listEvents();
-      // The paths are reported before `Created`, but may be stored a moment later.
-      await pause(POLL_MS);
-      if (events.some(({ reason }) => reason === 'Created'))
-        return (await listEvents()).flatMap(({ message = '' }) => pathsInMessage(message));
-      const failedMount = events.find(({ reason }) => reason === 'FailedMount');
-      if (failedMount) return { cause: failedMount.message ?? 'the mount failed' };
-      const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
-      const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
-      if (/Err|BackOff|Invalid/.test(reason) && !isFirstStall(message, events))
-        return { cause: message, isPullFailure: /Image/.test(reason) };
-      const isStuck =
-        conditionOf(status?.conditions, 'PodScheduled')?.status === 'False' ||
-        events.some((event) => event.reason === 'FailedCreatePodSandBox');
-      if (isStuck || status?.phase !== 'Pending') endMs = Math.min(endMs, performance.now() + GRACE_MS);
-    }
-    const events = await listEvents();
-    const has = (wanted: string) => events.some(({ reason }) => reason === wanted);
-    if (has('Pulling') && !has('Pulled'))
-      return { cause: 'the pull takes longer than the --timeout', isPullFailure: true };
-    return { cause: events.findLast(({ type }) => type === 'Warning')?.message ?? 'no node reported on the image' };
+    return await followInspection(api, pod, deadlineMs);
   } finally {
     await api.delete(pod).catch(ignoring(403));
   }
 }
 
+async function followInspection(api: StackApi, pod: Pod, deadlineMs: number): Promise<string[] | InspectionFailure> {
+  const query = { fieldSelector: `involvedObject.uid=${pod.metadata.uid}` };
+  let endMs = deadlineMs;
+  let wasCreated = false;
+  // The check has the deadline, because it comes sooner once the pod is stuck.
+  return waitFor<string[] | InspectionFailure>({ deadlineMs: Infinity, intervalMs: POLL_MS }, async () => {
+    const events = (await api.list('Event', query)).items as Event[];
+    if (wasCreated) return events.flatMap(({ message = '' }) => pathsInMessage(message));
+    // The paths are reported before `Created`, but may be stored a moment later.
+    wasCreated = events.some(({ reason }) => reason === 'Created');
+    if (wasCreated) return new Pending();
+    const failedMount = events.find(({ reason }) => reason === 'FailedMount');
+    if (failedMount) return { cause: failedMount.message ?? 'the mount failed' };
+    if (performance.now() >= endMs) return explainTimeout(events);
+    const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
+    const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
+    if (/Err|BackOff|Invalid/.test(reason) && !isFirstStall(message, events))
+      return { cause: message, isPullFailure: /Image/.test(reason) };
+    const isStuck =
+      conditionOf(status?.conditions, 'PodScheduled')?.status === 'False' ||
+      events.some((event) => event.reason === 'FailedCreatePodSandBox');
+    if (isStuck || status?.phase !== 'Pending') endMs = Math.min(endMs, performance.now() + GRACE_MS);
+    return new Pending();
+  });
+}
+
+function explainTimeout(events: readonly Event[]): InspectionFailure {
+  const has = (wanted: string): boolean => events.some(({ reason }) => reason === wanted);
+  if (has('Pulling') && !has('Pulled'))
+    return { cause: 'the pull takes longer than the --timeout', isPullFailure: true };
+  return { cause: events.findLast(({ type }) => type === 'Warning')?.message ?? 'no node reported on the image' };
+}
+
 async function create(api: StackApi, pod: Manifest): Promise<Pod | string> {
-  for (const endMs = performance.now() + GRACE_MS; ; await pause(POLL_MS)) {
-    try {
+  try {
+    return await waitFor({ deadlineMs: GRACE_MS, intervalMs: POLL_MS, tolerates: lacksServiceAccount }, async () => {
       const left = (await api.find('Pod', pod.metadata.name)) as Pod | undefined;
       if (left && !left.spec.volumes?.some(({ hostPath }) => hostPath)) return left;
       // Its Events describe the host path as it was then.
       if (left) await api.delete(left);
       return (await api.apply(pod)) as Pod;
-    } catch (error) {
-      if (!(error instanceof ServerError)) throw error;
-      if (!/service ?account .*not found/i.test(error.message) || performance.now() > endMs) return error.message;
-    }
+    });
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    return error.message;
   }
 }

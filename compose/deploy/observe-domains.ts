@@ -1,9 +1,10 @@
 /** Reads the state of a deployed stack's domains, and waits a while for pending ones. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { hasCode, ignoring } from '../../client/server-error.js';
+import { ignoreTimeout, Pending, waitFor } from '../../client/wait-for.js';
 import { isFederated } from '../../schemas/federation/federated-namespace.js';
 import { type DomainFacts, type DomainState, domainStateOf } from './domain-state.js';
 import type { Plan } from './plan.js';
-import { hasCode, ignoring, type StackApi } from './stack-api.js';
+import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { assertDomainsHeld, isIngress } from './taken-domains.js';
 
@@ -32,21 +33,27 @@ export async function observeDomains(
   if (wanted.length === 0) return [];
   const isForMembers = isFederated((await api.find('Namespace', api.namespace!).catch(ignoring(403)))?.metadata);
   if (!isForMembers) await assertDomainsHeld(api, wanted);
-  const deadlineMs = performance.now() + Math.min(timeoutMs, WAIT_MS_MAX);
-  for (let isFirst = true; ; isFirst = false) {
+  const readStates = async (): Promise<DomainState[]> => {
     const [ingresses, secrets, issuance] = await Promise.all([
       api.list('Ingress'),
       api.listAll(['Secret'], { fieldSelector: 'type=kubernetes.io/tls' }),
       readIssuance(api),
     ]);
-    const states = wanted.map(({ metadata: { name } }) => {
+    return wanted.map(({ metadata: { name } }) => {
       const live = ingresses.items.find(({ metadata }) => metadata.name === name);
       if (!live) throw new Error(`Ingress/${name} was deleted during the deployment`);
       return { ...domainStateOf(live, { secrets, issuance, nowMs: Date.now() }), ...(isForMembers && IN_MEMBERS) };
     });
+  };
+  let states: DomainState[] = [];
+  const wait = { deadlineMs: Math.min(timeoutMs, WAIT_MS_MAX), intervalMs: POLL_MS };
+  await waitFor(wait, async () => {
+    const isFirst = states.length === 0;
+    states = await readStates();
     const awaited = states.filter(({ phase }) => phase === 'pending');
-    if (awaited.length === 0 || performance.now() >= deadlineMs) return states;
-    if (isFirst) for (const { service, url } of awaited) reporter.progress(`${service}: waiting for ${url}`);
-    await sleep(POLL_MS);
-  }
+    if (isFirst && timeoutMs > 0)
+      for (const { service, url } of awaited) reporter.progress(`${service}: waiting for ${url}`);
+    return awaited.length > 0 ? new Pending() : undefined;
+  }).catch(ignoreTimeout);
+  return states;
 }

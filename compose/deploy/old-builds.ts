@@ -1,4 +1,5 @@
 /** Deletes the builds that a stack has deployed earlier, except those that a rollback or another workload needs. */
+import { ignoring } from '../../client/server-error.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { stackOf, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import type { ImageFact, Manifest } from '../convert/conversion.js';
@@ -7,7 +8,7 @@ import { listOwnBuilds, releaseBuild } from './build-owners.js';
 import { imageOf } from './template-references.js';
 import { type Change, earlierWorkloads } from './revisions.js';
 import type { RollbackRun } from './roll-back-stack.js';
-import { ignoring, type Kind, WORKLOAD_KINDS } from './stack-api.js';
+import { type Kind, WORKLOAD_KINDS } from './stack-api.js';
 import { isWorkload, serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 

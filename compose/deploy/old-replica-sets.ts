@@ -2,19 +2,19 @@
  * A deployment overwrites Secrets and ConfigMaps under their names. So that `kubectl rollout undo` also restores
  * variables and files, the ReplicaSets of earlier versions get copies of theirs.
  */
-import { setTimeout as pause } from 'node:timers/promises';
+import { ignoring } from '../../client/server-error.js';
+import { ignoreTimeout, Pending, type Wait, waitFor } from '../../client/wait-for.js';
 import { controllerOf, type KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
 import { CONTENT_HASH } from '../convert/pod-template.js';
 import type { HistoryStore } from './history-store.js';
 import { earlierWorkloads } from './revisions.js';
-import { ignoring, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import { type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { idOf, selectorOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 import { referencedIds, withReferences } from './template-references.js';
 
-const POLL_MS = 50;
-const POLLS_MAX = 60;
+const OBSERVATION: Wait = { deadlineMs: 3_000, intervalMs: 50 };
 
 const contentOf = (workload: Manifest | KubeObject): string | undefined =>
   templateOf(workload).metadata?.annotations?.[CONTENT_HASH];
@@ -24,11 +24,12 @@ const isUnobserved = ({ kind, metadata, status }: KubeObject): boolean =>
 
 /** Idempotent. Also deletes the copies that nothing uses. */
 export async function keepEarlierContent(api: StackApi, stack: string, store: HistoryStore): Promise<void> {
-  const list = () => api.listAll([...WORKLOAD_KINDS, 'ReplicaSet'], selectorOf(stack));
-  let objects = await list();
+  let objects: KubeObject[] = [];
   // A controller that has not seen the new template would replace the changed ReplicaSet with an equal one.
-  for (let polls = 0; objects.some(isUnobserved) && polls < POLLS_MAX; polls++)
-    objects = await pause(POLL_MS).then(list);
+  await waitFor(OBSERVATION, async () => {
+    objects = await api.listAll([...WORKLOAD_KINDS, 'ReplicaSet'], selectorOf(stack));
+    return objects.some(isUnobserved) ? new Pending() : undefined;
+  }).catch(ignoreTimeout);
   const users: (Manifest | KubeObject)[] = store.history.flatMap(({ changes }) => earlierWorkloads(changes));
   for (const object of objects) {
     const owner =

@@ -1,6 +1,7 @@
 /** Finds the signs that a deployment would run a project twice, or replace another project of the same name. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
+import { ignoring } from '../../client/server-error.js';
 import { overlaps, writableStorageOf } from '../../schemas/kinds/pod/writable-storage.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { stackLabels, stackOf } from '../../schemas/stacks/stack-labels.js';
@@ -8,7 +9,7 @@ import type { Manifest } from '../convert/conversion.js';
 import type { LoadedProject } from '../project.js';
 import type { ImageVolumes } from './image-volumes.js';
 import type { Plan } from './plan.js';
-import { ignoring, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import { type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { belongsTo, isSiteCopy, hasCondition, serviceOf } from './stack-objects.js';
 import { directoryOf, templateOf } from './stamp-workloads.js';
 import { isUnchanged } from './plan-step.js';

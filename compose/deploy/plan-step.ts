@@ -1,9 +1,10 @@
 /** Decides by a dry run what a deployment does to one object, and whether the server would accept that. */
 import { ServerError } from '../../client/cluster-client.js';
+import { hasCode, ignoring } from '../../client/server-error.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
-import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
+import { CLAIM, type StackApi } from './stack-api.js';
 import { hasCondition, isTerminating } from './stack-objects.js';
 import { JOB_HASH, PROJECT_DIRECTORY, templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';

@@ -1,6 +1,7 @@
+import { ignoring } from '../../client/server-error.js';
 import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
 import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
-import { ignoring, type Kind, type StackApi } from './stack-api.js';
+import type { Kind, StackApi } from './stack-api.js';
 import { WatchedObjects } from './watched-objects.js';
 
 /** Deletes a stack's one-off pods, which would keep its volumes in use. `label` narrows them down. */

@@ -1,15 +1,8 @@
 /** `stack rm`: stops the services in reverse dependency order, and deletes the stack's objects. Idempotent. */
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
+import { ignoring } from '../../client/server-error.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import {
-  CLAIM,
-  ignoring,
-  type Kind,
-  type ObjectList,
-  STACK_KINDS,
-  type StackApi,
-  WORKLOAD_KINDS,
-} from './stack-api.js';
+import { CLAIM, type Kind, STACK_KINDS, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { type Reporter, StackError } from './stack-error.js';
 import { belongsTo, idOf, isDeployedBy, isExternal, isWorkload, selectorOf, serviceOf } from './stack-objects.js';
 import { DEPENDS_ON } from '../../schemas/stacks/service-actions.js';
@@ -208,7 +201,7 @@ async function findForeign(api: StackApi, stack: string, deleted: readonly KubeO
     !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
     const list = await api
-      .request<ObjectList>('GET', pathOf(type, api.namespace), { ignoresWarnings: true })
+      .listPath(pathOf(type, api.namespace), { ignoresWarnings: true })
       .catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];
     return list.items

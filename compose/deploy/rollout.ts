@@ -1,4 +1,5 @@
 /** Starts each service as soon as its dependencies allow, and waits until all are ready or one has failed. */
+import { hasCode, ignoring } from '../../client/server-error.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { completedPatch, deployedPatch, STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
 import type { ServiceDependency } from '../convert/conversion.js';
@@ -6,7 +7,7 @@ import { applyWithKeptAnnotations, keepAnnotations } from './kept-annotations.js
 import type { ServicePlan } from './plan.js';
 import type { Step } from './plan-step.js';
 import type { ServiceObserver, ServiceState } from './service-observer.js';
-import { hasCode, ignoring, type StackApi } from './stack-api.js';
+import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import type { WatchedObjects } from './watched-objects.js';
 import { isAddressService, isRetrofit, lacksRoom } from './address-steps.js';

@@ -1,6 +1,9 @@
 /** Requests for the kinds that stacks use. Their paths are fixed, which saves the round trip for API discovery. */
-import { type Call, type ClusterClient, ServerError, queryText } from '../../client/cluster-client.js';
+import { type Call, type ClusterClient, queryText } from '../../client/cluster-client.js';
+import { listWithVersion, type VersionedList } from '../../client/list-in-pages.js';
+import { ignoring } from '../../client/server-error.js';
 import type { Collection } from '../../client/transport/follow-collection.js';
+import { PAGE_ITEMS } from '../../client/transport/read-pages.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
 
@@ -50,23 +53,13 @@ export const STACK_KINDS: readonly Kind[] = [
   CLAIM,
 ];
 
-export interface ObjectList {
-  readonly items: readonly KubeObject[];
-  readonly metadata: { readonly resourceVersion?: string; readonly continue?: string };
-}
+export type ObjectList = VersionedList<KubeObject>;
 
 /** Each concurrent request needs its own TLS handshake, which costs more than a request. */
 const REQUESTS_MAX = 6;
 
-export const hasCode = (error: unknown, ...codes: readonly number[]): error is ServerError =>
-  error instanceof ServerError && codes.includes(error.status.code ?? 0);
-
-/** Returns a rejection handler that yields undefined for these status codes. */
-export const ignoring =
-  (...codes: readonly number[]) =>
-  (error: unknown): undefined => {
-    if (!hasCode(error, ...codes)) throw error;
-  };
+/** A new namespace refuses pods until its service account exists. */
+export const lacksServiceAccount = (error: Error): boolean => /service ?account .*not found/i.test(error.message);
 
 /** Methods throw as `ClusterClient` does. Without a namespace, lists cover all namespaces. */
 export class StackApi {
@@ -97,9 +90,16 @@ export class StackApi {
 
   /** Adds `apiVersion` and `kind` to the items, which the server omits. */
   async list(kind: Kind, query?: Call['query']): Promise<ObjectList> {
-    const { items, metadata } = await this.request<ObjectList>('GET', this.pathOf(kind), { query });
+    const { items, resourceVersion } = await this.listPath(this.pathOf(kind), { query });
     const { apiVersion } = this.collectionOf(kind, query);
-    return { items: items.map((item) => ({ ...item, apiVersion, kind })), metadata };
+    return { items: items.map((item) => ({ ...item, apiVersion, kind })), resourceVersion };
+  }
+
+  /** Lists any collection, in pages. */
+  listPath(where: string, call: Call): Promise<ObjectList> {
+    return listWithVersion<KubeObject>((token) =>
+      this.request('GET', where, { ...call, query: { ...call.query, limit: String(PAGE_ITEMS), continue: token } }),
+    );
   }
 
   /** Omits Ingresses that the user may not list, because only a stack with domains needs that permission. */

@@ -2,11 +2,12 @@
  * Lets one command at a time change a stack, with a Lease. A waiting command measures the Lease's age with its own
  * clock, so the clocks of different machines need not agree.
  */
-import type { ServerError } from '../../client/server-error.js';
+import { hasCode, ignoring, type ServerError } from '../../client/server-error.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
 import { uniqueName } from '../../schemas/stacks/object-names.js';
-import { hasCode, ignoring, StackApi } from './stack-api.js';
+import { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 
@@ -85,9 +86,10 @@ export class StackLock {
 
   async #take(): Promise<void> {
     const { clock, holder, reporter, timeoutMs } = this.options;
-    const deadlineMs = clock.monotonic() + timeoutMs;
+    const timeoutMessage = (other: string): string =>
+      `${other} is still changing stack ${this.stack}: try again when it has ended`;
     let seen: { readonly version: string; readonly atMs: number } | undefined;
-    for (;;) {
+    await waitFor({ deadlineMs: timeoutMs, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
       const askedMs = clock.monotonic();
       const lease = await this.#api.find('Lease', lockName(this.stack));
       // During an outage, the holder cannot renew either, and repeats its writes afterwards.
@@ -99,12 +101,8 @@ export class StackLock {
       }
       const isFree = !lease || other === holder || clock.monotonic() >= seen!.atMs + LEASE_MS;
       if (isFree && (await this.#write(lease))) return this.#keep();
-      if (clock.monotonic() >= deadlineMs)
-        throw new Error(
-          `${other ?? 'another command'} is still changing stack ${this.stack}: try again when it has ended`,
-        );
-      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
-    }
+      return new Pending(other ?? 'another command');
+    });
   }
 
   /** Returns false if the Lease is not `before` anymore. */

@@ -1,10 +1,11 @@
 /** `stack logs`: reads the logs of a stack's pods, and follows them across restarts and deployments. */
 import type { Readable } from 'node:stream';
 import { responseTimeMs } from '../../client/response-time.js';
+import { hasCode } from '../../client/server-error.js';
 import { FOLLOW_OUTAGE_MS_MAX, LogPosition } from '../../schemas/logs/log-position.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { Pod } from '../../schemas/meta/object.js';
-import { hasCode, type StackApi } from './stack-api.js';
+import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { selectorOf, serviceOf } from './stack-objects.js';
 import { WatchedObjects } from './watched-objects.js';

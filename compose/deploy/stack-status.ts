@@ -1,4 +1,5 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
+import { hasCode, ignoring } from '../../client/server-error.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Condition, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
@@ -6,7 +7,7 @@ import { isStopped, isStoppedByUser } from '../../schemas/stacks/service-actions
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
-import { CLAIM, hasCode, ignoring, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import { CLAIM, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { hasCondition, isSiteCopy, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 import { runsOnce } from '../../schemas/stacks/pod-settings.js';

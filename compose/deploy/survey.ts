@@ -1,12 +1,14 @@
 /** Reads what a deployment must know about the cluster, in one round of requests. */
 import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
+import { ignoring } from '../../client/server-error.js';
+import type { Page } from '../../client/transport/read-pages.js';
 import { POD_GATEWAY_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import type { KubeObject, Node } from '../../schemas/meta/object.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import type { ClusterFacts, ExistingObjects } from '../convert/conversion.js';
-import { CLAIM, ignoring, type Kind, type ObjectList, STACK_KINDS, type StackApi } from './stack-api.js';
+import { CLAIM, type Kind, STACK_KINDS, type StackApi } from './stack-api.js';
 import { belongsTo, isTerminating } from './stack-objects.js';
 import { WatchedObjects } from './watched-objects.js';
 
@@ -87,12 +89,14 @@ function existingIn(objects: readonly KubeObject[]): ExistingObjects {
 
 /** A user who may not list nodes gets a `nodeCount` of 0. */
 export async function readNodes(api: StackApi, chosenNode: string | undefined): Promise<ClusterFacts> {
-  const page: ObjectList | undefined = await api.list('Node', { limit: String(NODES_MAX) }).catch(ignoring(403));
+  const query = { limit: String(NODES_MAX) };
+  const page = await api.request<Page<KubeObject>>('GET', api.pathOf('Node'), { query }).catch(ignoring(403));
   if (!page) return { nodeCount: 0, chosenNode };
+  const listed = page.items ?? [];
   const machine = thisMachine();
-  const unlisted = page.metadata.continue ? [machine.hostname, chosenNode ?? []].flat() : [];
+  const unlisted = page.metadata?.continue ? [machine.hostname, chosenNode ?? []].flat() : [];
   const more = await Promise.all(unlisted.map((name) => api.find('Node', name)));
-  const nodes = [...page.items, ...more.flatMap((node) => node ?? [])] as Node[];
+  const nodes = [...listed, ...more.flatMap((node) => node ?? [])] as Node[];
   const chosen = nodes.find(({ metadata }) => metadata.name === chosenNode);
   if (chosenNode !== undefined && !chosen)
     throw new Error(`--node ${chosenNode}: there is no such node; \`kubectl get nodes\` lists them`);
@@ -105,7 +109,7 @@ export async function readNodes(api: StackApi, chosenNode: string | undefined): 
     hasOwnImages: true,
   };
   return {
-    nodeCount: page.items.length,
+    nodeCount: listed.length,
     localNode: local?.metadata.name,
     ...images,
     ...engine,

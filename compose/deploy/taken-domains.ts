@@ -1,10 +1,11 @@
 /** Finds the domains of a stack that another Ingress serves. */
+import { ignoring } from '../../client/server-error.js';
 import { hostClaimOf, takesHostOf } from '../../schemas/domains/host-claims.js';
 import { isFederated } from '../../schemas/federation/federated-namespace.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ProblemList } from '../../schemas/problems/problem.js';
 import type { Conversion, Manifest } from '../convert/conversion.js';
-import { ignoring, type StackApi } from './stack-api.js';
+import type { StackApi } from './stack-api.js';
 import { StackError } from './stack-error.js';
 import type { Survey } from './survey.js';
 

@@ -4,7 +4,8 @@
  * rules of another cluster on the machine, so both would be ready and one would get the other's traffic.
  */
 import { connect } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
+import { ignoring } from '../../client/server-error.js';
+import { ignoreTimeout, Pending, waitFor } from '../../client/wait-for.js';
 import { announcerOf } from '../../schemas/addresses/balancer-pool.js';
 import type { KubeObject, Service } from '../../schemas/meta/object.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
@@ -12,7 +13,7 @@ import type { Manifest, PublishedPort } from '../convert/conversion.js';
 import type { DeployPorts } from './deploy-stack.js';
 import { listOtherStacks } from './other-projects.js';
 import type { Plan } from './plan.js';
-import { ignoring, type StackApi } from './stack-api.js';
+import type { StackApi } from './stack-api.js';
 import { belongsTo, serviceOf } from './stack-objects.js';
 import type { Survey } from './survey.js';
 import { isIngress } from './taken-domains.js';
@@ -116,8 +117,10 @@ const toHostHolder = (workload: KubeObject): Holder => ({
 async function isServedLocally({ protocol, published, hostIP, name }: WantedPort, machine: Machine): Promise<boolean> {
   if (protocol !== 'TCP' || (hostIP !== undefined && hostIP !== '127.0.0.1')) return false;
   if (!(await acceptsConnection(published)) || (await machine.listWildcardPorts()).has(name)) return false;
-  await pause(RELEASE_MS);
-  return acceptsConnection(published);
+  const isReleased = await waitFor({ deadlineMs: RELEASE_MS, intervalMs: RELEASE_MS }, async () =>
+    (await acceptsConnection(published)) ? new Pending() : true,
+  ).catch(ignoreTimeout);
+  return !isReleased;
 }
 
 function acceptsConnection(port: number): Promise<boolean> {

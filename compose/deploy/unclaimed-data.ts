@@ -1,5 +1,6 @@
 /** Finds the data that deployed services have in VOLUME paths without a claim, and has their nodes move it into claims. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { hasCode, ignoring } from '../../client/server-error.js';
+import { Pending, type Wait, waitFor } from '../../client/wait-for.js';
 import { builtInStorageClass } from '../../schemas/kinds/storage/directory-volumes.js';
 import { SELECTED_NODE } from '../../schemas/kinds/storage/volume-annotations.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
@@ -10,7 +11,7 @@ import { KEEPS_VOLUMES_FEATURE, replicaMountsOf } from '../../schemas/stacks/und
 import type { Manifest } from '../convert/conversion.js';
 import { claimSpecOf } from '../convert/claim-spec.js';
 import type { ImageVolumes } from './image-volumes.js';
-import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
+import { CLAIM, type StackApi } from './stack-api.js';
 import { serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 import { DELETED_VOLUMES_PATH, type DeletedVolumeList } from '../../schemas/messages/deleted-volumes.js';
@@ -93,13 +94,14 @@ export async function claimData(api: StackApi, data: readonly UnclaimedData[], d
     claims.map(async (claim) => {
       const { name } = claim.metadata;
       if (!(await api.find(CLAIM, name))) await api.apply(claim);
-      while (pods.length > 0 && (await api.find(CLAIM, name))?.['status']?.phase !== 'Bound') {
-        if (performance.now() > deadlineMs)
-          throw new Error(
-            `cannot move the data of service ${service} into a volume, so no service was changed: see \`kubectl describe pvc -n ${api.namespace} ${name}\``,
-          );
-        await pause(POLL_MS);
-      }
+      if (pods.length === 0) return;
+      const wait: Wait = {
+        deadlineMs: deadlineMs - performance.now(),
+        intervalMs: POLL_MS,
+        timeoutMessage: () =>
+          `cannot move the data of service ${service} into a volume, so no service was changed: see \`kubectl describe pvc -n ${api.namespace} ${name}\``,
+      };
+      await waitFor(wait, async () => (await api.find(CLAIM, name))?.['status']?.phase === 'Bound' || new Pending());
     }),
   );
   await Promise.all(moves);

@@ -1,9 +1,10 @@
 /** A copy of some of the cluster's objects that watches keep current, across restarts of the server. */
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Call } from '../../client/cluster-client.js';
 import { followInCommand, OUTAGE_MS_MAX } from '../../client/follow-in-command.js';
+import { hasCode } from '../../client/server-error.js';
+import { Pending, type Wait, waitFor } from '../../client/wait-for.js';
 import { type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
-import { hasCode, type Kind, type ObjectList, type StackApi } from './stack-api.js';
+import type { Kind, ObjectList, StackApi } from './stack-api.js';
 
 /** Each list of a federated namespace's pods is a request to every member. */
 export const POLL_MS = 1_000;
@@ -21,11 +22,11 @@ export class WatchedObjects implements Disposable {
 
   /** Resolves once the objects are listed. `listed` is an earlier result of the same query. Call once for each kind. */
   async watch(kind: Kind, query: Call['query'] = {}, listed?: ObjectList): Promise<void> {
-    const { items, metadata } = listed ?? (await this.api.list(kind, query));
+    const first = listed ?? (await this.api.list(kind, query));
     const objects = new Map<string, KubeObject>();
     this.#byKind.set(kind, objects);
     const follower = {
-      listed: { items, resourceVersion: metadata.resourceVersion ?? '' },
+      listed: first,
       listener: (key: string, object?: KubeObject) => (object ? objects.set(key, object) : objects.delete(key)),
       onVersion: () => this.wake(),
       outageMsMax: this.outageMsMax,
@@ -40,17 +41,20 @@ export class WatchedObjects implements Disposable {
   }
 
   /** A hub cannot watch the pods of its members. Rejects when closed, or after a long outage. */
-  async #poll(kind: Kind, query: Call['query']): Promise<never> {
-    for (let listedAtMs = performance.now(); ; this.wake()) {
-      await pause(POLL_MS, undefined, { signal: this.#closed.signal });
-      try {
-        const { items } = await this.api.list(kind, query);
-        this.#byKind.set(kind, new Map(items.map((item) => [keyOfObject(item), item])));
-        listedAtMs = performance.now();
-      } catch (error) {
-        if (hasCode(error, 401, 403) || performance.now() - listedAtMs > this.outageMsMax) throw error;
-      }
-    }
+  #poll(kind: Kind, query: Call['query']): Promise<void> {
+    const wait: Wait = {
+      deadlineMs: Infinity,
+      intervalMs: POLL_MS,
+      signal: this.#closed.signal,
+      tolerates: (error) => !hasCode(error, 401, 403),
+      toleranceMs: this.outageMsMax,
+    };
+    return waitFor<void>(wait, async () => {
+      const { items } = await this.api.list(kind, query);
+      this.#byKind.set(kind, new Map(items.map((item) => [keyOfObject(item), item])));
+      this.wake();
+      return new Pending();
+    });
   }
 
   list<T extends KubeObject = KubeObject>(kind: Kind): T[] {

@@ -1,4 +1,5 @@
 /** `stack stop`, `start` and `restart`. They act on what is deployed, and apply no change of the file. */
+import { ignoring } from '../../client/server-error.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import {
@@ -22,7 +23,7 @@ import type { Step } from '../deploy/plan-step.js';
 import { Rollout } from '../deploy/rollout.js';
 import { explainFailure } from '../deploy/rollout-failure.js';
 import { ServiceObserver } from '../deploy/service-observer.js';
-import { ignoring, type StackApi, WORKLOAD_KINDS } from '../deploy/stack-api.js';
+import { type StackApi, WORKLOAD_KINDS } from '../deploy/stack-api.js';
 import { type Reporter, StackError } from '../deploy/stack-error.js';
 import { hasCondition, selectorOf, serviceOf } from '../deploy/stack-objects.js';
 import { findUnclaimedData } from '../deploy/unclaimed-data.js';

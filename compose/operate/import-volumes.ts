@@ -3,6 +3,7 @@
  * names of node-agent/volumes/fill-volume.ts, so a node discards or finishes one that was interrupted.
  */
 import { randomUUID } from 'node:crypto';
+import { ignoring } from '../../client/server-error.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
@@ -11,7 +12,7 @@ import type { Manifest } from '../convert/conversion.js';
 import { isDistributed } from '../deploy/claim-support.js';
 import type { DeployPorts } from '../deploy/deploy-stack.js';
 import { mountedIds, type Plan } from '../deploy/plan.js';
-import { CLAIM, ignoring, type StackApi } from '../deploy/stack-api.js';
+import { CLAIM, type StackApi } from '../deploy/stack-api.js';
 import { idOf } from '../deploy/stack-objects.js';
 import { templateOf } from '../deploy/stamp-workloads.js';
 import type { Project } from '../project.js';

@@ -1,17 +1,18 @@
 /** A pod that lives for one command. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { ignoring } from '../../client/server-error.js';
+import { waitFor } from '../../client/wait-for.js';
 import { isFederated } from '../../schemas/federation/federated-namespace.js';
 import type { Event, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { WAITING_FOR_ATTACH } from '../../schemas/stacks/one-off.js';
 import type { Manifest } from '../convert/conversion.js';
 import { describeExit, podState } from '../deploy/pod-state.js';
-import { ignoring, type StackApi } from '../deploy/stack-api.js';
+import { lacksServiceAccount, type StackApi } from '../deploy/stack-api.js';
 import { WatchedObjects } from '../deploy/watched-objects.js';
 
 const TICK_MS = 250;
 /** A new namespace gets its service account in a moment. */
-const ACCOUNT_ATTEMPTS = 100;
+const ACCOUNT_MS_MAX = 25_000;
 
 /**
  * Throws in a federated namespace. The pod would run in one member, but its Events stay there, and it cannot own the
@@ -91,15 +92,9 @@ export class OneOffPod implements Disposable {
     this.#watched[Symbol.dispose]();
   }
 
-  async #apply(): Promise<KubeObject> {
-    for (let attempt = 1; ; attempt++, await pause(TICK_MS)) {
-      try {
-        return await this.api.apply(this.manifest);
-      } catch (error) {
-        if (attempt === ACCOUNT_ATTEMPTS || !/service ?account .*not found/i.test((error as Error).message))
-          throw error;
-      }
-    }
+  #apply(): Promise<KubeObject> {
+    const wait = { deadlineMs: ACCOUNT_MS_MAX, intervalMs: TICK_MS, tolerates: lacksServiceAccount };
+    return waitFor(wait, () => this.api.apply(this.manifest));
   }
 
   #pod(): Pod {

@@ -1,11 +1,12 @@
 /** Runs `troupe stack stop`, `start`, `restart` and `rollback` in the tab, with their lock and their guards. */
+import { ignoring } from '../../client/server-error.js';
 import { isDistributed } from '../../compose/deploy/claim-support.js';
 import type { Docker } from '../../compose/deploy/docker-command.js';
 import { HistoryStore } from '../../compose/deploy/history-store.js';
 import { checkKeptData, pullEarlierImages, rollBackStack } from '../../compose/deploy/roll-back-stack.js';
 import { planRollback, type RollbackPlan } from '../../compose/deploy/rollback-plan.js';
 import { explainFailure } from '../../compose/deploy/rollout-failure.js';
-import { ignoring, STACK_KINDS, type StackApi } from '../../compose/deploy/stack-api.js';
+import { STACK_KINDS, type StackApi } from '../../compose/deploy/stack-api.js';
 import type { Reporter } from '../../compose/deploy/stack-error.js';
 import { StackLock } from '../../compose/deploy/stack-lock.js';
 import { type ControlRequest, controlServices } from '../../compose/operate/control-services.js';

@@ -1,8 +1,8 @@
 /** `troupe backup FILE`: writes the state of a running cluster to one file. */
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
+import { sleep, SystemClock } from '../../runtime/process/clock.js';
 import type { StoreMap } from '../../runtime/snapshots/servers/store-map.js';
 import { nodesOf } from '../../schemas/fleet/machine-record.js';
 import { readLocalClaims } from '../maintenance/local-claims.js';
@@ -67,7 +67,7 @@ async function readControlPlaneClaims(directory: FleetDirectory, options: Backup
     .filter(({ address }) => address !== undefined)
     .flatMap(nodesOf);
   return withCluster(options, (_, client) =>
-    Promise.race([readLocalClaims(nodes, client), pause(API_DEADLINE_MS, undefined, { ref: false })]),
+    Promise.race([readLocalClaims(nodes, client), sleep(new SystemClock(), API_DEADLINE_MS).then(() => undefined)]),
   ).catch(() => undefined);
 }
 

@@ -7,7 +7,8 @@ import { once } from 'node:events';
 import { chmodSync, renameSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import { RedisServer } from '../../runtime/snapshots/redis/redis-server.js';
@@ -111,7 +112,8 @@ async function readNewest(holders: Holders): Promise<ReadonlyMap<string, Newest>
 
 async function readWhilePaused(holders: Holders, clock: Clock): Promise<ReadonlyMap<string, Newest>> {
   const links = await Promise.all([...holders.keys()].map(({ store }) => store.reader()));
-  for (let tries = 0; tries < PAUSE_TRIES_MAX; tries++) {
+  let tries = 0;
+  return waitFor({ deadlineMs: Infinity, intervalMs: PAUSE_MAX_MS, clock }, async () => {
     const startMs = clock.monotonic();
     try {
       await Promise.all(links.map((link) => link.call('CLIENT', 'PAUSE', PAUSE_MAX_MS, 'WRITE')));
@@ -120,9 +122,9 @@ async function readWhilePaused(holders: Holders, clock: Clock): Promise<Readonly
     } finally {
       await Promise.allSettled(links.map((link) => link.call('CLIENT', 'UNPAUSE')));
     }
-    await sleep(clock, PAUSE_MAX_MS);
-  }
-  throw new Error(`the Redis servers did not respond within ${PAUSE_MAX_MS} ms: retry under less load`);
+    if (++tries < PAUSE_TRIES_MAX) return new Pending();
+    throw new Error(`the Redis servers did not respond within ${PAUSE_MAX_MS} ms: retry under less load`);
+  });
 }
 
 /** Without the map, the restored cluster has all types on its home server. */
@@ -141,13 +143,12 @@ async function copyRecords(home: RedisServer, target: RedisServer): Promise<void
 async function save({ store }: RedisServer, clock: Clock): Promise<void> {
   const link = await store.reader();
   await link.call('BGSAVE');
-  for (;;) {
-    await sleep(clock, POLL_MS);
-    const info = (await link.call('INFO', 'persistence')) as string;
-    if (info.includes('rdb_bgsave_in_progress:1')) continue;
-    if (info.includes('rdb_last_bgsave_status:ok')) return;
+  const info = await waitFor({ deadlineMs: Infinity, intervalMs: POLL_MS, clock }, async () => {
+    const text = (await link.call('INFO', 'persistence')) as string;
+    return text.includes('rdb_bgsave_in_progress:1') ? new Pending() : text;
+  });
+  if (!info.includes('rdb_last_bgsave_status:ok'))
     throw new Error('Redis failed to write the copy of the store: check the free disk space');
-  }
 }
 
 async function findFreePort(): Promise<number> {

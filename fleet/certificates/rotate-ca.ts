@@ -2,9 +2,9 @@
  * `troupe certs rotate-ca`: replaces the key of the API's CA while the cluster runs. The command updates the CA record
  * in the store, which hosts and gateways poll.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import { issueCertificate, lifetimesOf } from '../../gateway/access/certificate-lifetime.js';
 import type { StoredCa } from '../../gateway/access/stored-ca.js';
+import { ForegroundClock, sleep } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { routeRedis } from '../../runtime/snapshots/redis/redis-server.js';
@@ -59,7 +59,9 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
       issueCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
     );
     await store.putRecord(CA_RECORD, Buffer.from(JSON.stringify(changed)));
-    await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(propagationMs));
+    await ports.progress.step('Waiting for hosts and gateways to load the change', () =>
+      sleep(new ForegroundClock(), propagationMs),
+    );
     return changed;
   });
   return `${rotationStatus(after)}\n`;

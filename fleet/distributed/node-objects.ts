@@ -1,6 +1,7 @@
 /** The Nodes and Sites of a distributed cluster, through its API. */
 import { hostname } from 'node:os';
-import { ClusterClient, MACHINE_CLIENT, ServerError } from '../../client/cluster-client.js';
+import { ClusterClient, MACHINE_CLIENT } from '../../client/cluster-client.js';
+import { ignoring } from '../../client/server-error.js';
 import { formatNodeOutage, NODE_OUTAGE_ANNOTATION, type NodeOutage } from '../../schemas/chaos/node-outage.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
@@ -42,13 +43,13 @@ export class NodeObjects {
   placeInSite(name: string, site: string): Promise<boolean> {
     return this.#use(async (client) => {
       const body = { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: site }, spec: { reserved: true } };
-      const isNew = await client.json('POST', '/apis/troupe.dev/v1/sites', { body }).then(() => true, falseIf(409));
+      const isNew = await client.json('POST', '/apis/troupe.dev/v1/sites', { body }).then(() => true, ignoring(409));
       await client.json('PATCH', `${NODES}/${name}`, {
         body: { apiVersion: 'v1', kind: 'Node', metadata: { name, labels: { [SITE_LABEL]: site } } },
         contentType: 'application/apply-patch+yaml',
         query: { fieldManager: 'troupe-supervisor', force: 'true' },
       });
-      return isNew;
+      return isNew ?? false;
     });
   }
 
@@ -72,18 +73,18 @@ export class NodeObjects {
 
   /** Idempotent. */
   async delete(name: string): Promise<void> {
-    await this.#use((client) => client.json('DELETE', `${NODES}/${name}`).catch(falseIf(404)));
+    await this.#use((client) => client.remove(`${NODES}/${name}`));
   }
 
   /** Null removes the annotation. A missing Node is ignored. */
   async #annotate(name: string, key: string, value: string | null): Promise<void> {
     const call = { body: { metadata: { annotations: { [key]: value } } }, contentType: 'application/merge-patch+json' };
-    await this.#use((client) => client.json('PATCH', `${NODES}/${name}`, call).catch(falseIf(404)));
+    await this.#use((client) => client.json('PATCH', `${NODES}/${name}`, call).catch(ignoring(404)));
   }
 
   async #list(): Promise<readonly Node[]> {
     const call = { signal: AbortSignal.timeout(LIST_MS) };
-    return (await this.#use((client) => client.json<{ items: readonly Node[] }>('GET', NODES, call))).items;
+    return this.#use((client) => client.list<Node>(NODES, {}, call));
   }
 
   /** Connects each time, because the gateway renews the kubeconfig. */
@@ -97,10 +98,3 @@ function isReady({ spec, status }: Node): boolean {
   const isTainted = spec?.taints?.some(({ key }) => NOT_READY_TAINTS.includes(key));
   return conditionOf(status?.conditions, 'Ready')?.status === 'True' && !isTainted;
 }
-
-const falseIf =
-  (code: number) =>
-  (error: unknown): false => {
-    if (error instanceof ServerError && error.status.code === code) return false;
-    throw error;
-  };

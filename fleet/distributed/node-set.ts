@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import path from 'node:path';
 import { ReservedPorts } from '../../networking/services/reserved-ports.js';
-import { sleep } from '../../runtime/process/clock.js';
+import { repeatUntilAborted } from '../../runtime/process/clock.js';
 import { tryReadDirectory } from '../../runtime/process/try-read.js';
 import { distributedDirectory, distributedPath, type LayoutNode, nodeIdOf } from '../../server/distributed/layout.js';
 import type { DistributedNode } from '../../server/node/container/distributed-node.js';
@@ -44,7 +44,7 @@ export class NodeSet {
       (line) => ports.progress.print(line),
       new ReservedPorts(serversOf(plan)),
     );
-    this.#offering = this.#offerPorts().catch(() => {}); // It ends by the abort.
+    this.#offering = this.#offerPorts().catch(() => {});
   }
 
   /** The ports that nodes offer, but that cannot be opened on localhost. */
@@ -121,14 +121,18 @@ export class NodeSet {
     return [own, 'troupe.log', 'gateway.log', ...ofHosts];
   }
 
-  async #offerPorts(): Promise<void> {
-    for (;;) {
-      await sleep(this.ports.clock, PORTS_POLL_MS, this.#stopping.signal);
-      const offered = [...this.#nodes.values()].flatMap(({ container }) => container?.offeredPorts ?? []);
-      const before = this.unavailablePorts.join();
-      await this.#loopback.set([...new Set(offered)]);
-      if (this.unavailablePorts.join() !== before) this.onPortsChange();
-    }
+  #offerPorts(): Promise<void> {
+    return repeatUntilAborted(
+      this.ports.clock,
+      () => PORTS_POLL_MS,
+      this.#stopping.signal,
+      async () => {
+        const offered = [...this.#nodes.values()].flatMap(({ container }) => container?.offeredPorts ?? []);
+        const before = this.unavailablePorts.join();
+        await this.#loopback.set([...new Set(offered)]);
+        if (this.unavailablePorts.join() !== before) this.onPortsChange();
+      },
+    );
   }
 
   /** Like a load balancer, it prefers the nodes that reach the whole cluster. It still reaches a site that is cut off. */

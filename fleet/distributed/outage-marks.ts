@@ -1,5 +1,6 @@
 /** Keeps the Nodes' annotations equal to the active faults, so that problems name them. The API may be away meanwhile. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { NodeObjects } from './node-objects.js';
 import type { PartFaults } from './part-faults.js';
 
@@ -27,13 +28,12 @@ export class OutageMarks {
 
   async #write(): Promise<void> {
     this.#isWriting = true;
-    while (this.#isStale && !this.#isStopped) {
-      this.#isStale = false;
-      await this.objects.markOutages(this.faults.outages).catch(() => {
-        this.#isStale = true;
-        return sleep(this.clock, RETRY_MS);
+    const retry = { deadlineMs: Infinity, intervalMs: RETRY_MS, tolerates: () => true, clock: this.clock };
+    while (this.#isStale)
+      await waitFor(retry, async () => {
+        this.#isStale = false;
+        if (!this.#isStopped) await this.objects.markOutages(this.faults.outages);
       });
-    }
     this.#isWriting = false;
   }
 }

@@ -1,5 +1,6 @@
 /** Runs the parts of a distributed cluster, restarts them when they exit, and tracks their states. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { Pending, type Wait, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { PartReport } from '../../schemas/messages/supervisor.js';
 import type { Progress } from '../../server/process/progress.js';
@@ -101,19 +102,25 @@ export class Parts {
   /** Throws a one-line Error if one of the parts keeps failing, or is not ready in time. */
   async untilRunning(names: readonly string[]): Promise<void> {
     const { clock, progress } = this.deps;
-    const startMs = clock.monotonic();
-    for (let reportMs = REPORT_EVERY_MS; ; await sleep(clock, POLL_MS)) {
-      const waiting = names.flatMap((name) => this.#parts.get(name) ?? []).filter(({ state }) => state !== 'running');
-      if (waiting.length === 0) return;
-      const waitedMs = clock.monotonic() - startMs;
-      const failed = waitedMs > READY_MS_MAX ? waiting[0] : waiting.find(({ failures }) => failures >= FAILURES_MAX);
-      if (failed) throw new Error(`${failed.spec.name} did not start: ${failed.lastLine || 'it reported nothing'}`);
-      if (waitedMs < reportMs) continue;
-      reportMs += REPORT_EVERY_MS;
+    const listWaiting = () =>
+      names.flatMap((name) => this.#parts.get(name) ?? []).filter(({ state }) => state !== 'running');
+    const wait: Wait = {
+      deadlineMs: READY_MS_MAX,
+      intervalMs: POLL_MS,
+      clock,
+      quietMs: REPORT_EVERY_MS,
+      onProgress: (reason) => progress.print(`  waiting for ${reason}`),
+      timeoutMessage: () => describeFailedStart(listWaiting()[0]!),
+    };
+    await waitFor(wait, () => {
+      const waiting = listWaiting();
+      if (waiting.length === 0) return undefined;
+      const failed = waiting.find(({ failures }) => failures >= FAILURES_MAX);
+      if (failed) throw new Error(describeFailedStart(failed));
       const { lastLine } = waiting[0]!;
       const cause = lastLine.startsWith(WAITING) ? ` (${lastLine.slice(WAITING.length)})` : '';
-      progress.print(`  waiting for ${waiting.map(({ spec }) => spec.name).join(', ')}${cause}`);
-    }
+      return new Pending(`${waiting.map(({ spec }) => spec.name).join(', ')}${cause}`);
+    });
   }
 
   #change(edit: () => Promise<void> | void): Promise<void> {
@@ -171,3 +178,6 @@ export class Parts {
     if (this.#parts.get(line.split(/[ :]/, 1)[0]!)?.hasRun) this.deps.progress.print(line);
   }
 }
+
+const describeFailedStart = ({ spec, lastLine }: Part): string =>
+  `${spec.name} did not start: ${lastLine || 'it reported nothing'}`;

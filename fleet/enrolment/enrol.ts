@@ -1,7 +1,7 @@
 /** `troupe enrolment run`: joins with the token of the disk image, and retries until the machine is in the cluster. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, rmSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { BackOff, withJitter } from '../../schemas/back-off.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
@@ -29,20 +29,21 @@ export async function enrol(): Promise<void> {
   const { token, runtime, data, proxy, name = nameOfHardware(hardware || randomUUID()) } = enrolment;
   if (enrolment.name === undefined) writeEnrolment({ ...enrolment, name });
   const [backOff, random] = [new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS), new SystemRandom()];
-  for (;;) {
+  let delayMs = 0;
+  await waitFor({ deadlineMs: Infinity, intervalMs: () => delayMs }, async () => {
     try {
       // The power may have failed after the machine was admitted, but before its unit was installed.
       if (existsSync(FLEET_FILE)) await startMachine({ fleet: FLEET_FILE, data, runtime, progress }, false);
       else await attemptJoin(token, { fleet: FLEET_FILE, name, runtime, data, proxy, hardware });
-      break;
+      return undefined;
     } catch (error) {
-      const delayMs = withJitter(backOff.next(), random);
+      delayMs = withJitter(backOff.next(), random);
       progress.print(
         `Failed to enrol ${name}, retrying in ${Math.ceil(delayMs / 1000)} s: ${(error as Error).message}`,
       );
-      await pause(delayMs);
+      return new Pending();
     }
-  }
+  });
   rmSync(ENROLMENT_FILE);
   removeEnrolmentUnit();
 }

@@ -3,8 +3,8 @@
  * resets the connections that are being established. A client whose SYN is dropped sends it again, and reaches the next
  * gateway.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import { runExecutable } from '../../node-agent/network/executables.js';
+import { ForegroundClock, sleep } from '../../runtime/process/clock.js';
 
 const table = 'troupe-hold';
 /** Idempotent: it creates the table before deleting it. */
@@ -25,7 +25,7 @@ export async function holdConnections(address: string, port: number): Promise<vo
     '}',
   ];
   await runExecutable('nft', ['-f', '-'], `${deleteTable}${lines.join('\n')}\n`);
-  await pause(HANDSHAKE_MS);
+  await sleep(new ForegroundClock(), HANDSHAKE_MS);
 }
 
 /** Idempotent. */

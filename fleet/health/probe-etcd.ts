@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { json } from 'node:stream/consumers';
-import { sleep } from '../../runtime/process/clock.js';
+import { waitFor } from '../../client/wait-for.js';
 import type { Agreement, PartHealth } from '../../schemas/fleet/member-health.js';
 import { EtcdRegister } from '../failover/etcd-register.js';
 import type { FleetView } from '../failover/view.js';
@@ -37,10 +37,9 @@ export async function probeEtcd({ fleet, address, directory, clock, deadlineMs }
     if (errors.length > 0) return { part: failing(`reports an error (${errors.join('; ').trim()})`) };
     if (isLearner) return { part: catchingUp('does not vote yet') };
     const register = new EtcdRegister({ servers: [server], agent, cluster: fleet.cluster, clock });
-    for (; ; await sleep(clock, RETRY_MS, signal)) {
-      const found = await register.read().catch(() => undefined);
-      if (found) return { part: WORKING, agreement: found.view && agreementIn(found.view) };
-    }
+    const wait = { deadlineMs: Infinity, intervalMs: RETRY_MS, clock, signal, tolerates: () => true };
+    const { view } = await waitFor(wait, () => register.read());
+    return { part: WORKING, agreement: view && agreementIn(view) };
   };
   return withDeadline(clock, read, deadlineMs).catch((error: unknown) => ({
     part: hasAnswered ? failing('is not current, or has no quorum') : silent(error),

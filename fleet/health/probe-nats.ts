@@ -1,7 +1,7 @@
 /** Tests a node's NATS server and its routes, by sending messages along them. */
 import { readFileSync } from 'node:fs';
 import { type ConnectOptions, connectNats } from '../../bus/nats/connect.js';
-import { sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { MachineRole } from '../../schemas/fleet/machine-record.js';
 import type { PartHealth } from '../../schemas/fleet/member-health.js';
@@ -71,8 +71,9 @@ async function sendUntilReceived(
   const subject = `${fleet.cluster}.health.${new SystemRandom().uuid()}`;
   const subscription = receiver.subscribe(subject, { callback: () => {} });
   await receiver.flush();
-  while (subscription.getReceived() === 0) {
+  await waitFor({ deadlineMs: Infinity, intervalMs: RESEND_MS, clock, signal }, () => {
+    if (subscription.getReceived() > 0) return undefined;
     sender.publish(subject);
-    await sleep(clock, RESEND_MS, signal);
-  }
+    return new Pending();
+  });
 }

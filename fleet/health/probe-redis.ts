@@ -1,5 +1,5 @@
 /** Tests a node's Redis, and its failover manager by the manager's connection to it. */
-import { sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import { STORE_MAP_RECORD } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { EMPTY_MAP, type StoreMap } from '../../runtime/snapshots/servers/store-map.js';
@@ -91,11 +91,12 @@ export async function probeFailoverManager(target: ProbeTarget): Promise<PartHea
     const first = clients?.split('\n').find((line) => line.includes(' name=troupe-keeper '));
     if (first === undefined) return silent(new Error('it is not connected to Redis'));
     hasAnswered = true;
-    for (const id = String(clientField(first, 'id')); ; await sleep(target.clock, MANAGER_POLL_MS, signal)) {
+    const id = String(clientField(first, 'id'));
+    return waitFor({ deadlineMs: Infinity, intervalMs: MANAGER_POLL_MS, clock: target.clock, signal }, async () => {
       const now = await call('CLIENT', 'LIST', 'ID', id);
       if (!now) return silent(new Error('it has closed its connection to Redis'));
-      if (clientField(now, 'age') - clientField(now, 'idle') > clientField(first, 'age')) return WORKING;
-    }
+      return clientField(now, 'age') - clientField(now, 'idle') > clientField(first, 'age') ? WORKING : new Pending();
+    });
   };
   return withRedis(target, serverOf(target), waitForQuery).catch(() =>
     hasAnswered ? silent(new Error('it has stopped querying Redis')) : unchecked('Redis'),

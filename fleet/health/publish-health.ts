@@ -1,5 +1,5 @@
 /** Keeps the verdict in the cluster's records, from which gateways serve it to the dashboard, problems and alerts. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { type Clock, repeatUntilAborted } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { FleetHealth } from '../../schemas/fleet/fleet-health.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
@@ -89,12 +89,16 @@ export async function keepHealthPublished(deps: MachineDependencies, signal: Abo
     measure: async () => judgeFleet(fleet(), await queryMemberHealth(fleet(), directory, clock)),
   });
   // The first pause lets the processes start.
-  for (let delayMs = PUBLISH_HEALTH_EVERY_MS; ;) {
-    await sleep(clock, delayMs, signal).catch(() => {});
-    if (signal.aborted) return;
-    delayMs = await publisher.publish().catch((error: Error) => {
-      logger.debug({ error: error.message }, "failed to publish the control plane's health");
-      return PUBLISH_HEALTH_EVERY_MS;
-    });
-  }
+  let delayMs = PUBLISH_HEALTH_EVERY_MS;
+  await repeatUntilAborted(
+    clock,
+    () => delayMs,
+    signal,
+    async () => {
+      delayMs = await publisher.publish().catch((error: Error) => {
+        logger.debug({ error: error.message }, "failed to publish the control plane's health");
+        return PUBLISH_HEALTH_EVERY_MS;
+      });
+    },
+  );
 }

@@ -3,7 +3,8 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { ForegroundClock, pollUntil, SystemClock } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { finishInterruptedInstall, installPackages } from '../../server/dependencies/install-dependencies.js';
@@ -109,8 +110,9 @@ export async function stopMachineProcesses(data: string): Promise<void> {
   const running = runningCluster(own);
   if (!running) return;
   process.kill(running.pid, 'SIGTERM');
-  if (!(await pollUntil(new ForegroundClock(), { deadlineMs: stopDeadlineMs, intervalMs }, () => !runningCluster(own))))
-    throw new Error(`process ${running.pid} did not exit: run \`kill -9 ${running.pid}\` and try again`);
+  const timeoutMessage = (): string =>
+    `process ${running.pid} did not exit: run \`kill -9 ${running.pid}\` and try again`;
+  await waitFor({ deadlineMs: stopDeadlineMs, intervalMs, timeoutMessage }, () => runningCluster(own) && new Pending());
 }
 
 /** On timeout, rejects with the last output line of each process that is not ready, and at once if the supervisor exits. */
@@ -122,14 +124,13 @@ export async function waitUntilReady(
 ): Promise<void> {
   const log = hasSystemd() ? `journalctl -u ${path.basename(UNIT_NAME, '.service')}` : path.join(data, 'run.log');
   const advice = `See ${log} for details, fix the cause, and repeat the command`;
-  let details: string[] = [];
-  const isReady = async () => {
-    details = describeUnready(data, processes);
-    if (details.length === 0 && files.every((file) => existsSync(file))) return true;
+  const timeoutMessage = (details: string): string =>
+    `processes not ready after ${readyDeadlineMs / 1000} s: ${details}. ${advice}`;
+  await waitFor({ deadlineMs: readyDeadlineMs, intervalMs, timeoutMessage }, async () => {
+    const details = describeUnready(data, processes);
+    if (details.length === 0 && files.every((file) => existsSync(file))) return undefined;
     const exit = await findExit?.();
     if (exit !== undefined) throw new Error(`${exit}. ${advice}`);
-    return false;
-  };
-  if (await pollUntil(new ForegroundClock(), { deadlineMs: readyDeadlineMs, intervalMs }, isReady)) return;
-  throw new Error(`processes not ready after ${readyDeadlineMs / 1000} s: ${details.join('; ')}. ${advice}`);
+    return new Pending(details.join('; '));
+  });
 }

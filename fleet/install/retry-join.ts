@@ -1,5 +1,6 @@
 /** Repeats a join while the cluster is busy with another, so that machines can be provisioned in parallel. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { type Wait, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { JoinPostponedError } from '../join/join-client.js';
 
@@ -15,15 +16,18 @@ export async function retryJoin(
   print: (line: string) => void,
 ): Promise<void> {
   const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
-  let endMs: number | undefined;
-  for (let printed = ''; ; await sleep(clock, backOff.next())) {
-    try {
-      return await attempt();
-    } catch (error) {
-      endMs ??= clock.monotonic() + STARTUP_MAX_MS; // The first attempt may have installed packages.
-      if (!(error instanceof JoinPostponedError) || clock.monotonic() >= endMs) throw error;
-      if (error.message !== printed) print(`Retrying for up to ${STARTUP_MAX_MS / 60_000} min: ${error.message}`);
-      printed = error.message;
-    }
-  }
+  let printed = '';
+  const wait: Wait = {
+    deadlineMs: Infinity, // The first attempt may install packages, so only the time since it failed counts.
+    intervalMs: () => backOff.next(),
+    tolerates: (error) => error instanceof JoinPostponedError,
+    toleranceMs: STARTUP_MAX_MS,
+    clock,
+    quietMs: 0,
+    onProgress(reason) {
+      if (reason !== printed) print(`Retrying for up to ${STARTUP_MAX_MS / 60_000} min: ${reason}`);
+      printed = reason;
+    },
+  };
+  await waitFor(wait, attempt);
 }

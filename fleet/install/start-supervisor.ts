@@ -1,7 +1,7 @@
 /** Starts `troupe run` in the background, through systemd if the machine has it. */
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { ForegroundClock, sleep } from '../../runtime/process/clock.js';
 import { runProgram } from '../../runtime/programs/run-program.js';
 import { startProgram } from '../../runtime/programs/start-program.js';
 import { runVisibly } from '../../server/process/debian-install.js';
@@ -27,7 +27,7 @@ async function startUnit(data: string, args: readonly string[]): Promise<FindExi
   await runVisibly('systemctl', ['enable', '--now', UNIT_NAME]);
   const started = await queryUnit();
   return async () => {
-    await pause(QUERY_PAUSE_MS);
+    await sleep(new ForegroundClock(), QUERY_PAUSE_MS);
     const exit = describeUnitExit(started, await queryUnit());
     if (exit === undefined) return undefined;
     const lines = await query('journalctl', ['--unit', UNIT_NAME, '--lines', '20', '--output', 'cat', '--no-pager']);

@@ -1,5 +1,5 @@
 /** `troupe machines expose`: opens or closes the public endpoint of this control-plane node. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { type MachineRecord, machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import { describeWrongRole, type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
@@ -102,11 +102,10 @@ function findReservedPort(
 
 async function waitUntilApplied(directory: FleetDirectory, wanted: PublicEndpoint | undefined): Promise<void> {
   const port = wanted?.port ?? directory.read().ports.join;
-  for (const endMs = performance.now() + APPLY_DEADLINE_MS; performance.now() < endMs; await pause(POLL_MS)) {
+  const timeoutMessage = (): string =>
+    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read in its log whether the port is free (journalctl -u troupe-machine)`;
+  await waitFor({ deadlineMs: APPLY_DEADLINE_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
     const facts = await fetchFleetFacts(`127.0.0.1:${port}`, directory.secret('ca')).catch(() => undefined);
-    if (facts && deepEqual(localControlPlaneNode(facts.fleet)?.publicEndpoint, wanted)) return;
-  }
-  throw new Error(
-    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read in its log whether the port is free (journalctl -u troupe-machine)`,
-  );
+    return facts && deepEqual(localControlPlaneNode(facts.fleet)?.publicEndpoint, wanted) ? undefined : new Pending();
+  });
 }

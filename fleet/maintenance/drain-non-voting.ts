@@ -1,5 +1,5 @@
 /** Stops the hosts and the gateway of a non-voting control-plane node, and starts them again. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { fetchFleetFacts } from '../join/join-client.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -27,9 +27,11 @@ export async function setNonVotingLeaving(name: string, isLeaving: boolean, reco
 /** Resolves with true when the node's processes have stopped, and with false if it does not respond. */
 export async function waitUntilDrained(name: string, address: string, directory: FleetDirectory): Promise<boolean> {
   const server = `${hostIn(address)}:${directory.read().ports.join}`;
-  for (const endMs = performance.now() + STOP_DEADLINE_MS; performance.now() < endMs; await pause(POLL_MS)) {
+  const timeoutMessage = (): string =>
+    `${name} did not stop its hosts and its gateway within ${STOP_DEADLINE_MS / 1000} s: read its log`;
+  return waitFor({ deadlineMs: STOP_DEADLINE_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
     const facts = await fetchFleetFacts(server, directory.secret('ca')).catch(() => undefined);
-    if (!facts || facts.isDrained) return facts !== undefined;
-  }
-  throw new Error(`${name} did not stop its hosts and its gateway within ${STOP_DEADLINE_MS / 1000} s: read its log`);
+    if (!facts) return false;
+    return facts.isDrained || new Pending();
+  });
 }

@@ -2,7 +2,9 @@
  * Hands a control-plane node's Redis primary and virtual IPs over to the other two nodes, and waits for it to catch up
  * when it returns. Runs only on control-plane nodes of a highly available cluster.
  */
-import { ForegroundClock, pollUntil, SystemClock } from '../../runtime/process/clock.js';
+import { acrossOutage } from '../../client/outage.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { localControlPlaneNode, storeEndpoint } from '../../schemas/fleet/machines.js';
 import { followUpLine } from '../../server/process/command-line.js';
@@ -14,7 +16,6 @@ import type { FleetRecords } from '../state/fleet-records.js';
 import { toFleetSource } from '../store/etcd-members.js';
 import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { assertOthersSuffice, type GuardOptions } from './loss-guard.js';
-import { retryRequests } from './retry-requests.js';
 
 const pollIntervalMs = 500;
 const handOverMs = 60_000;
@@ -22,12 +23,14 @@ const catchUpMs = 120_000;
 
 export type LeaveCause = 'drain' | 'restart';
 
-const poll = (deadlineMs: number, isDone: () => Promise<boolean | undefined>): Promise<boolean | undefined> =>
-  pollUntil(new ForegroundClock(), { deadlineMs, intervalMs: pollIntervalMs }, isDone);
+function waitUntil(deadlineMs: number, isDone: () => Promise<boolean | undefined>, failure: string): Promise<true> {
+  const wait = { deadlineMs, intervalMs: pollIntervalMs, timeoutMessage: () => failure };
+  return waitFor<true>(wait, async () => (await isDone()) || new Pending());
+}
 
 /** Throws if another node is drained: three control-plane nodes tolerate the loss of only one. */
 export async function assertNoOtherDrained(name: string, options: MachinesOptions): Promise<void> {
-  const { value: machines } = await retryRequests(() => withCluster(options, (records) => records.machines()));
+  const { value: machines } = await acrossOutage(() => withCluster(options, (records) => records.machines()));
   const other = machines.find((member) => member.isLeaving && member.name !== name);
   if (other)
     throw new Error(
@@ -75,7 +78,7 @@ export function setLeaving(
   records: FleetRecords,
   cause: LeaveCause = 'drain',
 ): Promise<void> {
-  return retryRequests(() => writeLeaving(machineSecretName(name), isLeaving, records, cause));
+  return acrossOutage(() => writeLeaving(machineSecretName(name), isLeaving, records, cause));
 }
 
 /** Returns `record` itself if nothing changes. A restart neither takes over nor ends a user's drain. Pure. */
@@ -111,8 +114,11 @@ export async function waitUntilInService(name: string, directory: FleetDirectory
     const theirs = (await queryPeers(onlyIt, directory.secret('ca'))).get(name);
     return theirs && !localControlPlaneNode(theirs)?.isLeaving;
   };
-  if (await poll(catchUpMs, isInService)) return;
-  throw new Error(`${name} did not return to service within ${catchUpMs / 1000} s: run \`troupe doctor\` there`);
+  await waitUntil(
+    catchUpMs,
+    isInService,
+    `${name} did not return to service within ${catchUpMs / 1000} s: run \`troupe doctor\` there`,
+  );
 }
 
 /** Waits until another node has the Redis primary and the API's virtual IP. */
@@ -125,8 +131,9 @@ async function waitForTakeover(name: string, directory: FleetDirectory): Promise
     const isServed = apiAddress === undefined || (view?.api !== undefined && view.api.owner !== name);
     return hasOtherPrimary && isServed;
   };
-  if (await poll(handOverMs, isTakenOver)) return;
-  throw new Error(
+  await waitUntil(
+    handOverMs,
+    isTakenOver,
     `no other node took over within ${handOverMs / 1000} s: see keeper.log on the other two control-plane nodes`,
   );
 }
@@ -146,8 +153,9 @@ export async function waitForReplication(name: string, directory: FleetDirectory
     const primaryId = /^run_id:\w+/m.exec(report)?.[0];
     return primaryId !== undefined && (await reportOf(address)).includes(primaryId);
   };
-  if (await poll(catchUpMs, hasCaughtUp)) return;
-  throw new Error(
+  await waitUntil(
+    catchUpMs,
+    hasCaughtUp,
     `${name} did not finish replicating the store within ${catchUpMs / 1000} s: check that it is running`,
   );
 }

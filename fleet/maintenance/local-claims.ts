@@ -15,16 +15,16 @@ export interface AbandonOptions {
 
 /** Returns `namespace/name` for built-in volumes on these nodes, and for other volumes that only they can reach. */
 export async function readLocalClaims(names: readonly string[], client: ClusterClient): Promise<string[]> {
-  const volumes = await client.get<{ items: readonly PersistentVolume[] }>('/api/v1/persistentvolumes');
-  const nodes = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+  const volumes = await client.list<PersistentVolume>('/api/v1/persistentvolumes');
+  const nodes = await client.list<Node>('/api/v1/nodes');
   const isLocal = (volume: PersistentVolume): boolean => {
     const directory = directoryOfVolume(volume);
     if (directory) return directory.nodes.some((name) => names.includes(name));
     const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms;
-    const able = nodes.items.filter(({ metadata: { labels = {} } }) => terms && isReachable(terms, { labels }));
+    const able = nodes.filter(({ metadata: { labels = {} } }) => terms && isReachable(terms, { labels }));
     return able.length > 0 && able.every(({ metadata }) => names.includes(metadata.name));
   };
-  const claims = volumes.items.filter(isLocal).flatMap(({ spec }) => spec.claimRef ?? []);
+  const claims = volumes.filter(isLocal).flatMap(({ spec }) => spec.claimRef ?? []);
   return claims.map(({ namespace, name }) => `${namespace}/${name}`).sort();
 }
 

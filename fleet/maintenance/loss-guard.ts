@@ -1,6 +1,7 @@
 /** Refuses to take a machine out of service unless the verdict on its loss is `safe`. */
 import type { ClusterClient } from '../../client/cluster-client.js';
-import { type Clock, ForegroundClock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import { type Clock, ForegroundClock } from '../../runtime/process/clock.js';
 import type { Loss } from '../../schemas/fleet/fleet-health.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { Progress } from '../../server/process/progress.js';
@@ -31,19 +32,18 @@ interface Guard {
 
 /** Waits briefly for the verdict to become `safe`, and then throws one line with the reasons and the fix. */
 export async function requireSafeLoss(name: string, { judge, allowUnsafe, clock, print }: Guard): Promise<void> {
-  const endMs = clock.monotonic() + PATIENCE_MS;
-  for (let isFirst = true; ; isFirst = false) {
+  const timeoutMessage = (reason: string): string =>
+    `cannot take ${name} out of service: ${reason}. To risk an outage of the API instead, pass --allow-unsafe`;
+  let isFirst = true;
+  await waitFor({ deadlineMs: PATIENCE_MS, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
     const loss = await judge();
     if (!loss || loss.verdict === 'safe') return;
     // The only way to remove this doubt is to take each node out of service for its upgrade.
     if (allowUnsafe || loss.awaitsUpgrade) return print(`Warning: ${describeLoss(name, loss)}`);
-    if (clock.monotonic() >= endMs)
-      throw new Error(
-        `cannot take ${name} out of service: ${loss.reasons.join('; ')}. Fix: ${loss.fix}. To risk an outage of the API instead, pass --allow-unsafe`,
-      );
     if (isFirst) print(`Waiting up to ${PATIENCE_MS / 1000} s, because ${loss.reasons[0]}.`);
-    await sleep(clock, POLL_MS);
-  }
+    isFirst = false;
+    return new Pending(`${loss.reasons.join('; ')}. Fix: ${loss.fix}`);
+  });
 }
 
 function guard(name: string, { allowUnsafe }: GuardOptions, judge: Guard['judge']): Promise<void> {

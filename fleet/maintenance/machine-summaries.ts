@@ -22,7 +22,7 @@ export async function readMachineSummaries(
 }
 
 async function summarizeNodes(client: ClusterClient): Promise<readonly MachineSummary[]> {
-  const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+  const items = await client.list<Node>('/api/v1/nodes');
   return items.map((node) => summarizeMachine(asMachine(node), () => node));
 }
 
@@ -39,7 +39,7 @@ async function readFromApi(client: ClusterClient): Promise<readonly MachineSumma
   } catch (error) {
     if (!(error instanceof ServerError && [403, 404].includes(error.status.code ?? 0))) throw error;
     const { value: machines } = await new FleetRecords(client).machines();
-    const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+    const items = await client.list<Node>('/api/v1/nodes');
     const nodes = new Map(items.map((node) => [node.metadata.name, node]));
     return machines.map((machine) => summarizeMachine(machine, (name) => nodes.get(name)));
   }

@@ -1,5 +1,6 @@
 /** Restarts this machine's processes after handing over its leader roles. Pods keep running. */
 import path from 'node:path';
+import { acrossOutage } from '../../client/outage.js';
 import { ForegroundClock } from '../../runtime/process/clock.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
@@ -12,7 +13,6 @@ import { withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { handOver, setLeaving, waitForReplication, waitUntilInService } from './handover.js';
 import type { GuardOptions } from './loss-guard.js';
-import { retryRequests } from './retry-requests.js';
 
 /** `troupe restart`. */
 export async function restartFleetMachine(options: GuardOptions): Promise<void> {
@@ -68,7 +68,7 @@ export async function finishInterruptedRestart(
 const handsOver = (fleet: Fleet): boolean => localControlPlaneNode(fleet) !== undefined && hasFailoverManagers(fleet);
 
 async function readOwnRecord({ machine }: Fleet, options: GuardOptions): Promise<MachineRecord | undefined> {
-  const { value: machines } = await retryRequests(() => withCluster(options, (records) => records.machines()));
+  const { value: machines } = await acrossOutage(() => withCluster(options, (records) => records.machines()));
   return machines.find(({ name }) => name === machine);
 }
 

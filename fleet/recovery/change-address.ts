@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { SystemClock } from '../../runtime/process/clock.js';
+import { ignoreTimeout, Pending, waitFor } from '../../client/wait-for.js';
+import { ForegroundClock } from '../../runtime/process/clock.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { dependencyProblem } from '../../server/dependencies/plan-dependencies.js';
@@ -70,7 +70,7 @@ export async function changeAddress(given: string | undefined, options: ChangeAd
 async function moveOwnNode(change: AddressChange, directory: FleetDirectory, progress: Progress): Promise<string> {
   const fleet = directory.read();
   const { address } = change;
-  const clock = new SystemClock();
+  const clock = new ForegroundClock();
   const peers = await queryPeers(fleet, directory.secret('ca'));
   const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
   const problem =
@@ -98,7 +98,8 @@ async function moveOwnNode(change: AddressChange, directory: FleetDirectory, pro
     address !== localControlPlaneNode(fleet)!.address &&
     existsSync(directory.kubeconfig) &&
     readFileSync(directory.kubeconfig, 'utf8').includes(oldServer);
-  for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs;) await pause(200);
+  const wait = { deadlineMs: KUBECONFIG_WAIT_MS, intervalMs: 200 };
+  await waitFor(wait, () => isStale() && new Pending()).catch(ignoreTimeout);
   return formatMoveInstructions(directory.read(), directory.kubeconfig, isOnSubnet);
 }
 

@@ -1,5 +1,6 @@
 /** The part of `troupe store recover` that keeps all members: it makes the newest copy that responds the primary. */
-import { type Clock, ForegroundClock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import { type Clock, ForegroundClock } from '../../runtime/process/clock.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { termAfter } from '../failover/next-step.js';
@@ -30,13 +31,14 @@ export async function observeStore(
   clock: Clock = new ForegroundClock(),
 ): Promise<StoreSurvey> {
   const endMs = clock.monotonic() + OBSERVE_MS;
-  for (let stuckSinceMs: number | undefined; ; await sleep(clock, POLL_MS)) {
+  let stuckSinceMs: number | undefined;
+  return waitFor({ deadlineMs: Infinity, intervalMs: POLL_MS, clock }, async () => {
     const survey = await surveyStore(directory);
     const nowMs = clock.monotonic();
     stuckSinceMs = planManualElection(survey) ? (stuckSinceMs ?? nowMs) : undefined;
     const isStuck = stuckSinceMs !== undefined && nowMs - stuckSinceMs >= UNDECIDED_MS;
-    if (findPrimaryCopy(survey)?.hasReplica || isStuck || nowMs > endMs) return survey;
-  }
+    return findPrimaryCopy(survey)?.hasReplica || isStuck || nowMs > endMs ? survey : new Pending();
+  });
 }
 
 export function describeManualElection(
@@ -59,13 +61,12 @@ export async function electNewest(
   clock: Clock = new ForegroundClock(),
 ): Promise<StoreCopy> {
   await endElection(plan, directory, clock);
-  for (const endMs = clock.monotonic() + RESUME_MS; clock.monotonic() < endMs; await sleep(clock, POLL_MS)) {
+  const timeoutMessage = (): string =>
+    `${plan.newest.name} was elected, but the store accepts no writes after ${RESUME_MS / 1000} s: run \`${commandLine('status')}\``;
+  return waitFor({ deadlineMs: RESUME_MS, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
     const primary = findPrimaryCopy(await surveyStore(directory));
-    if (primary?.hasReplica) return primary;
-  }
-  throw new Error(
-    `${plan.newest.name} was elected, but the store accepts no writes after ${RESUME_MS / 1000} s: run \`${commandLine('status')}\``,
-  );
+    return primary?.hasReplica ? primary : new Pending();
+  });
 }
 
 async function endElection(
@@ -81,7 +82,10 @@ async function endElection(
     if (Object.keys(view.store.answers).length > Object.keys(election.answers).length) return true;
     return register.swap(version, { ...view, number: view.number + 1, store: termAfter(view.store, newest) });
   };
-  for (let tries = 0; tries < SWAP_TRIES_MAX; tries++, await sleep(clock, POLL_MS / 5))
-    if (await swap().catch(() => false)) return;
-  throw new Error('etcd did not accept the new primary: run the command again');
+  let tries = 0;
+  await waitFor({ deadlineMs: Infinity, intervalMs: POLL_MS / 5, clock }, async () => {
+    if (await swap().catch(() => false)) return undefined;
+    if (++tries < SWAP_TRIES_MAX) return new Pending();
+    throw new Error('etcd did not accept the new primary: run the command again');
+  });
 }

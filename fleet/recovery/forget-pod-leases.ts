@@ -18,7 +18,7 @@ async function removeAnnotations(kubeconfig: string): Promise<void> {
   const client = await ClusterClient.connect({ kubeconfig }, MACHINE_CLIENT);
   const body = { metadata: { annotations: { [LEASE_SECONDS_ANNOTATION]: null } } };
   try {
-    const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+    const items = await client.list<Node>('/api/v1/nodes');
     for (const { metadata } of items.filter((node) => node.metadata.annotations?.[LEASE_SECONDS_ANNOTATION]))
       await client.json('PATCH', `/api/v1/nodes/${metadata.name}`, {
         body,

@@ -1,7 +1,7 @@
 /** Writes a control-plane node's new address to its record, from which the other machines read it. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { type Wait, waitFor } from '../../client/wait-for.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -24,21 +24,20 @@ export async function publishAddress(
 ): Promise<void> {
   const { machine } = directory.read();
   const own = directory.readMachines().find(({ name }) => name === machine);
-  const endMs = clock.monotonic() + DEADLINE_MS;
-  for (let attempt = 0; ; attempt++) {
-    const host = hosts[attempt % hosts.length]!;
-    const result = await withRecordsAt(host, directory, (records) => update(records, own, address)).catch(
-      (error: Error) => error,
-    );
-    if (result === true) return;
-    const failure = `cannot record the address of ${machine}`;
-    if (result === false) throw new Error(`${failure}: it was replaced or removed. Run ${describeReturn()}`);
-    if (clock.monotonic() > endMs)
-      throw new Error(
-        `${failure}: ${result.message}. Retry when the cluster accepts writes; if two of three control-plane nodes have moved, run \`${commandLine('store', ['recover'])}\` on the third`,
-      );
-    await pause(RETRY_MS);
-  }
+  const failure = `cannot record the address of ${machine}`;
+  const wait: Wait = {
+    deadlineMs: DEADLINE_MS,
+    intervalMs: RETRY_MS,
+    clock,
+    tolerates: () => true,
+    timeoutMessage: (cause) =>
+      `${failure}: ${cause}. Retry when the cluster accepts writes; if two of three control-plane nodes have moved, run \`${commandLine('store', ['recover'])}\` on the third`,
+  };
+  let attempts = 0;
+  const isRecorded = await waitFor(wait, () =>
+    withRecordsAt(hosts[attempts++ % hosts.length]!, directory, (records) => update(records, own, address)),
+  );
+  if (!isRecorded) throw new Error(`${failure}: it was replaced or removed. Run ${describeReturn()}`);
 }
 
 /** Returns false if the record belongs to another machine of the same name, or is gone. */

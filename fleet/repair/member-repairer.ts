@@ -1,5 +1,5 @@
 /** Watches the parts of this voting node, and applies the repairs that next-repair.ts decides on. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { type Clock, repeatUntilAborted } from '../../runtime/process/clock.js';
 import { type MemberHealth, partTitle } from '../../schemas/fleet/member-health.js';
 import { isDiskFull } from '../health/member-faults.js';
 import { type Breakdown, nextRepair, type Repair, type Surroundings } from './next-repair.js';
@@ -41,17 +41,18 @@ export class MemberRepairer {
   /** Resolves when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, print } = this.ports;
-    for (
-      let intervalMs = BROKEN_INTERVAL_MS;
-      ;
-      intervalMs = this.#breakdowns.size > 0 ? BROKEN_INTERVAL_MS : HEALTHY_INTERVAL_MS
-    ) {
-      await sleep(clock, intervalMs, signal).catch(() => {});
-      if (signal.aborted) return;
-      await this.#iterate(signal).catch((error: Error) =>
-        print(`troupe: failed to repair this node: ${error.message}`),
-      );
-    }
+    let intervalMs = BROKEN_INTERVAL_MS;
+    await repeatUntilAborted(
+      clock,
+      () => intervalMs,
+      signal,
+      async () => {
+        await this.#iterate(signal).catch((error: Error) =>
+          print(`troupe: failed to repair this node: ${error.message}`),
+        );
+        intervalMs = this.#breakdowns.size > 0 ? BROKEN_INTERVAL_MS : HEALTHY_INTERVAL_MS;
+      },
+    );
   }
 
   async #iterate(signal: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
 /** `troupe settings set` and `troupe settings unset`. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { ForegroundClock } from '../../runtime/process/clock.js';
 import { type FleetSettings, isNewer, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
@@ -82,8 +82,7 @@ async function changeClusterSettings(
   const addressOf = (machine: string) => states.find(({ name }) => name === machine)!.address;
   const reachable = states.flatMap(({ name, status }) => (status ? name : []));
   await rollOut(reachable, before, next, {
-    monotonic: () => performance.now(),
-    pause,
+    clock: new ForegroundClock(),
     push: (machine, settings) => pushSettings(directory, addressOf(machine), settings),
     status: (machine) => fetchStatus(directory, addressOf(machine)),
     print: (line) => progress.print(line),

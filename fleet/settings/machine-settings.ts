@@ -1,10 +1,11 @@
 /** `troupe settings set --machine NAME`: changes one machine's node settings, which are stored in its record. */
+import { hasCode } from '../../client/server-error.js';
 import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../server/flags/node-registration-flags.js';
-import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
 import { withCluster, getMachine } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -91,9 +92,8 @@ async function updateNode(client: ClusterClient, name: string, before: SettingFl
       const body = nodePatch(await client.get<NodeFields>(where), before, after);
       return void (await client.json('PATCH', where, { body, contentType: 'application/merge-patch+json' }));
     } catch (error) {
-      const code = error instanceof ServerError ? error.status.code : undefined;
-      if (code === 404) return;
-      if (code !== 409 || attempt === conflictRetriesMax) throw error;
+      if (hasCode(error, 404)) return;
+      if (!hasCode(error, 409) || attempt === conflictRetriesMax) throw error;
     }
   }
 }

@@ -40,7 +40,7 @@ export async function findPluginChangeProblems(
   flags: SettingFlags,
   names?: readonly string[],
 ): Promise<string[]> {
-  const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
+  const items = await client.list<Node>('/api/v1/nodes');
   return pluginChangeProblems(
     items.filter(({ metadata }) => names?.includes(metadata.name) ?? true),
     flags,

@@ -1,5 +1,5 @@
 /** Keeps this machine's settings current: fetches them from the control-plane nodes, and restarts what they affect. */
-import { sleep } from '../../runtime/process/clock.js';
+import { repeatUntilAborted, sleep } from '../../runtime/process/clock.js';
 import { runsControlPlane, troupeProcesses, usesUpdateStream } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
@@ -16,7 +16,6 @@ const firstAnswerMs = 1_000;
 export class SettingsFollower {
   /** The number of changes whose restarts are still being issued. */
   #applying = 0;
-  #isStopped = false;
 
   constructor(
     private readonly directory: FleetDirectory,
@@ -33,11 +32,15 @@ export class SettingsFollower {
   async start(): Promise<void> {
     if (usesUpdateStream(this.directory.read())) return;
     const { clock, cleanups } = this.context;
-    cleanups.push(() => {
-      this.#isStopped = true;
-    });
+    const stop = new AbortController();
+    cleanups.push(() => stop.abort());
     await Promise.race([this.#poll(), sleep(clock, firstAnswerMs)]);
-    void this.#keepPolling();
+    void repeatUntilAborted(
+      clock,
+      () => SETTINGS_POLL_MS,
+      stop.signal,
+      () => this.#poll(),
+    );
   }
 
   status(): SettingsStatus {
@@ -84,13 +87,6 @@ export class SettingsFollower {
     void this.apply()
       .catch((error: Error) => logger.error({ error: error.message }, 'failed to apply the settings'))
       .finally(() => this.#applying--);
-  }
-
-  async #keepPolling(): Promise<void> {
-    while (!this.#isStopped) {
-      await sleep(this.context.clock, SETTINGS_POLL_MS);
-      await this.#poll();
-    }
   }
 
   /** Never rejects. */

@@ -1,4 +1,6 @@
 /** Rolls new settings out to one control-plane node at a time, and rolls back if a process fails to start with them. */
+import { Pending, type Wait, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog } from './setting-flags.js';
@@ -7,10 +9,11 @@ import type { SettingsStatus } from './settings-client.js';
 
 const pollMs = 200;
 const readyTimeoutMs = 120_000;
+/** Most restarts take less. */
+const QUIET_MS = 10_000;
 
 interface RolloutPorts {
-  readonly monotonic: () => number;
-  readonly pause: (ms: number) => Promise<void>;
+  readonly clock: Clock;
   readonly push: (machine: string, settings: FleetSettings) => Promise<void>;
   readonly status: (machine: string) => Promise<SettingsStatus>;
   readonly print: (line: string) => void;
@@ -42,25 +45,31 @@ async function applyOn(
   machine: string,
   settings: FleetSettings,
   roles: readonly string[],
-  { monotonic, pause, push, status }: RolloutPorts,
+  { clock, push, status, print }: RolloutPorts,
 ): Promise<string | undefined> {
-  const unfinished = (cause: string) =>
-    new Error(
-      `failed to apply revision ${settings.revision} on ${machine}: ${cause}. \`${commandLine('settings')}\` shows the state of each node`,
-    );
+  const describe = (cause: string): string =>
+    `failed to apply revision ${settings.revision} on ${machine}: ${cause}. \`${commandLine('settings')}\` shows the state of each node`;
+  const unfinished = (cause: string): Error => new Error(describe(cause));
   await push(machine, settings).catch((error: Error) => {
     throw unfinished(error.message);
   });
   const affected = (lines: Readonly<Record<string, string>>) =>
     Object.entries(lines).find(([role]) => roles.includes(role));
-  for (const deadlineMs = monotonic() + readyTimeoutMs; ; await pause(pollMs)) {
+  const wait: Wait = {
+    deadlineMs: readyTimeoutMs,
+    intervalMs: pollMs,
+    clock,
+    quietMs: QUIET_MS,
+    onProgress: (reason) => print(`  waiting for ${machine}: ${reason}`),
+    timeoutMessage: describe,
+  };
+  return waitFor(wait, async () => {
     const now = await status(machine).catch(() => undefined);
     if (now && (now.settings.revision !== settings.revision || now.settings.changedOn !== settings.changedOn))
       throw unfinished(`the settings were changed concurrently on ${now.settings.changedOn}`);
     const [failed, pending] = now ? [affected(now.failed), affected(now.pending)] : [];
     if (failed) return `the ${failed[0]} on ${machine} did not start: ${failed[1]}`;
     if (now && !pending) return undefined;
-    if (monotonic() > deadlineMs)
-      throw unfinished(pending ? `the ${pending[0]} is not ready (${pending[1]})` : 'the node is not responding');
-  }
+    return new Pending(pending ? `the ${pending[0]} is not ready (${pending[1]})` : 'the node is not responding');
+  });
 }

@@ -1,6 +1,7 @@
 /** Reads and writes machine records, join tokens and the rollout, which the cluster stores as Secrets. */
 import type { ClusterClient } from '../../client/cluster-client.js';
-import { ServerError, queryText } from '../../client/cluster-client.js';
+import { queryText } from '../../client/cluster-client.js';
+import { hasCode } from '../../client/server-error.js';
 import { orderMachines } from '../../schemas/fleet/machine-listing.js';
 import {
   FLEET_LABEL,
@@ -18,11 +19,6 @@ interface Secret {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-interface SecretList {
-  readonly items: readonly Secret[];
-  readonly metadata: { readonly resourceVersion: string };
-}
-
 type RecordKind = 'machine' | 'token' | 'rollout' | 'former' | 'health';
 
 /** A machine whose revocation has been dropped is unknown, and still needs an approval or a token. */
@@ -35,8 +31,6 @@ interface NodeSummary {
     readonly nodeInfo?: { readonly kubeletVersion?: string };
   };
 }
-
-const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
 /** A stored value with its resourceVersion, for optimistic concurrency. */
 export interface Versioned<T> {
@@ -55,17 +49,17 @@ export class FleetRecords {
 
   /** The version is that of the list, for `waitForChange`. */
   async list<T>(kind: RecordKind): Promise<Versioned<readonly T[]>> {
-    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PATH, selectorOf(kind));
-    return { value: items.map((secret) => decodeRecord<T>(secret)), version: metadata.resourceVersion };
+    const { items, resourceVersion } = await this.client.listWithVersion<Secret>(RECORDS_PATH, selectorOf(kind));
+    return { value: items.map((secret) => decodeRecord<T>(secret)), version: resourceVersion };
   }
 
-  async nodes(): Promise<readonly NodeSummary[]> {
-    return (await this.client.get<{ items: readonly NodeSummary[] }>('/api/v1/nodes')).items;
+  nodes(): Promise<readonly NodeSummary[]> {
+    return this.client.list<NodeSummary>('/api/v1/nodes');
   }
 
   /** The token records by the names of their Secrets. */
   async tokens<T>(): Promise<ReadonlyMap<string, Versioned<T>>> {
-    const { items } = await this.client.get<SecretList>(RECORDS_PATH, selectorOf('token'));
+    const items = await this.client.list<Secret>(RECORDS_PATH, selectorOf('token'));
     const versioned = (secret: Secret) => ({
       value: decodeRecord<T>(secret),
       version: secret.metadata.resourceVersion ?? '',
@@ -93,10 +87,7 @@ export class FleetRecords {
     // First, so that the machine never looks like one that a restore has lost.
     if (machine.value.address === undefined) await recordRevocation(this, machine.value, nowMs);
     if (!(await this.remove(machineSecretName(name)))) return false;
-    for (const node of nodesOf(machine.value))
-      await this.client.json('DELETE', `/api/v1/nodes/${node}`).catch((error: unknown) => {
-        if (!isCode(error, 404)) throw error;
-      });
+    for (const node of nodesOf(machine.value)) await this.client.remove(`/api/v1/nodes/${node}`);
     return true;
   }
 
@@ -118,20 +109,15 @@ export class FleetRecords {
       await this.client.json('POST', RECORDS_PATH, { body: secretOf(name, kind, value) });
       return true;
     } catch (error) {
-      if (isCode(error, 409)) return false;
+      if (hasCode(error, 409)) return false;
       throw error;
     }
   }
 
   /** Returns undefined if the record does not exist. */
   async read<T>(name: string): Promise<Versioned<T> | undefined> {
-    try {
-      const secret = await this.client.get<Secret>(`${RECORDS_PATH}/${name}`);
-      return { value: decodeRecord<T>(secret), version: secret.metadata.resourceVersion ?? '' };
-    } catch (error) {
-      if (isCode(error, 404)) return undefined;
-      throw error;
-    }
+    const secret = await this.client.find<Secret>(`${RECORDS_PATH}/${name}`);
+    return secret && { value: decodeRecord<T>(secret), version: secret.metadata.resourceVersion ?? '' };
   }
 
   /** Returns false on a resourceVersion conflict. */
@@ -140,20 +126,14 @@ export class FleetRecords {
       await this.client.json('PUT', `${RECORDS_PATH}/${name}`, { body: secretOf(name, kind, value, version) });
       return true;
     } catch (error) {
-      if (isCode(error, 409)) return false;
+      if (hasCode(error, 409)) return false;
       throw error;
     }
   }
 
   /** Returns false if the record did not exist. */
-  async remove(name: string): Promise<boolean> {
-    try {
-      await this.client.json('DELETE', `${RECORDS_PATH}/${name}`);
-      return true;
-    } catch (error) {
-      if (isCode(error, 404)) return false;
-      throw error;
-    }
+  remove(name: string): Promise<boolean> {
+    return this.client.remove(`${RECORDS_PATH}/${name}`);
   }
 
   /** Resolves when any record of the kind has changed since `resourceVersion`, or after `seconds`. */

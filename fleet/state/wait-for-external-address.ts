@@ -1,5 +1,6 @@
 /** Waits until a machine has applied a change of its external IP address. */
-import { type Clock, ForegroundClock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import { type Clock, ForegroundClock } from '../../runtime/process/clock.js';
 import { externalAddressOf } from '../../schemas/addresses/external-address.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -26,14 +27,13 @@ export async function pollExternalAddress(
   clock: Clock,
 ): Promise<void> {
   let last: Node | Error | undefined;
-  for (const endMs = clock.monotonic() + RESTART_DEADLINE_MS; clock.monotonic() < endMs; await sleep(clock, POLL_MS)) {
-    last = await read().catch((error: Error) => error);
-    if (!(last instanceof Error) && externalAddressOf(last) === wanted) return;
-  }
   const doctor = commandLine('doctor');
-  throw new Error(
+  const timeoutMessage = (): string =>
     last instanceof Error
       ? `the change is stored, but node ${name} cannot be read (${last.message}): run \`${doctor}\``
-      : `the change is stored, but the external IP of node ${name} has not changed: run \`${commandLine('upgrade')}\` there if it runs an earlier version, or else \`${doctor}\``,
-  );
+      : `the change is stored, but the external IP of node ${name} has not changed: run \`${commandLine('upgrade')}\` there if it runs an earlier version, or else \`${doctor}\``;
+  await waitFor({ deadlineMs: RESTART_DEADLINE_MS, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
+    last = await read().catch((error: Error) => error);
+    return last instanceof Error || externalAddressOf(last) !== wanted ? new Pending() : undefined;
+  });
 }

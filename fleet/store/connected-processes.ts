@@ -1,5 +1,6 @@
 /** Checks that every host and gateway can use a store server before a type depends on it. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { RedisServer } from '../../runtime/snapshots/redis/redis-server.js';
 import { parseStoreClients } from '../../runtime/snapshots/redis/connection-names.js';
 import { COMMAND_INCARNATION } from './store-session.js';
@@ -11,17 +12,16 @@ const NAMES_SHOWN_MAX = 5;
 
 /** Throws one line if a process that is connected to `home` does not connect to `added` in time. */
 export async function waitForProcesses(home: RedisServer, added: RedisServer, clock: Clock): Promise<void> {
-  for (const untilMs = clock.monotonic() + CONNECTED_WITHIN_MS; ; await sleep(clock, POLL_MS)) {
+  const { where } = await added.store.reader();
+  const timeoutMessage = (names: string): string =>
+    `nothing was moved, because ${names} cannot connect to ${where}: look for "failed to connect to a store server" in the log`;
+  await waitFor({ deadlineMs: CONNECTED_WITHIN_MS, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
     const [all, connected] = [await listProcesses(home), await listProcesses(added)];
     const missing = [...all].filter((name) => !connected.has(name));
-    if (missing.length === 0) return;
-    if (clock.monotonic() < untilMs) continue;
+    if (missing.length === 0) return undefined;
     const more = missing.length > NAMES_SHOWN_MAX ? ` and ${missing.length - NAMES_SHOWN_MAX} more` : '';
-    const { where } = await added.store.reader();
-    throw new Error(
-      `nothing was moved, because ${missing.slice(0, NAMES_SHOWN_MAX).join(', ')}${more} cannot connect to ${where}: look for "failed to connect to a store server" in the log`,
-    );
-  }
+    return new Pending(`${missing.slice(0, NAMES_SHOWN_MAX).join(', ')}${more}`);
+  });
 }
 
 async function listProcesses({ store, cluster }: RedisServer): Promise<ReadonlySet<string>> {

@@ -1,5 +1,5 @@
 /** Updates etcd membership when a control-plane node is replaced, is repaired or changes its address. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { waitFor } from '../../client/wait-for.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { type FleetSource, createEtcdRegister } from '../failover/create-etcd-register.js';
@@ -35,7 +35,7 @@ export async function addEtcdMember(
   const { controlMachines, ports } = fleet();
   const urlOf = ({ address }: Fleet['controlMachines'][0]) => etcdPeerUrl(address, ports);
   const newMember = urlOf(controlMachines.find(({ name }) => name === machine)!);
-  return retry(clock, () => register.addMember(newMember, controlMachines.map(urlOf)));
+  return retry(() => register.addMember(newMember, controlMachines.map(urlOf)));
 }
 
 /** Replaces this node's etcd member with a new one, which can start without files. Rejects if etcd has no quorum. */
@@ -43,25 +43,18 @@ export function renewEtcdMember({ directory, fleet, clock }: EtcdMemberDependenc
   const register = createEtcdRegister(toFleetSource(directory, fleet), clock);
   const { controlMachines, ports } = fleet();
   const voters = controlMachines.map(({ address }) => etcdPeerUrl(address, ports));
-  return retry(clock, () => register.renewMember(etcdPeerUrl(localControlPlaneNode(fleet())!.address, ports), voters));
+  return retry(() => register.renewMember(etcdPeerUrl(localControlPlaneNode(fleet())!.address, ports), voters));
 }
 
 /** Changes the address of this node's etcd member. Idempotent. Rejects if etcd has no quorum. */
 export function moveEtcdMember(address: string, { directory, fleet, clock }: EtcdMemberDependencies): Promise<void> {
   const register = createEtcdRegister(toFleetSource(directory, fleet), clock);
   const { machine, ports } = fleet();
-  return retry(clock, () => register.moveMember(machine, etcdPeerUrl(address, ports))).catch((error: Error) => {
+  return retry(() => register.moveMember(machine, etcdPeerUrl(address, ports))).catch((error: Error) => {
     throw new Error(`cannot update the etcd member ${machine}: ${error.message}. Run the command again`);
   });
 }
 
-async function retry(clock: Clock, work: () => Promise<void>): Promise<void> {
-  // Unlike the clock's timers, this pause keeps the command's process alive.
-  for (const endMs = clock.monotonic() + timeoutMs; ; await pause(retryMs)) {
-    try {
-      return await work();
-    } catch (error) {
-      if (clock.monotonic() > endMs) throw error;
-    }
-  }
-}
+/** Uses the default clock, whose timers keep a command's process alive. */
+const retry = (work: () => Promise<void>): Promise<void> =>
+  waitFor({ deadlineMs: timeoutMs, intervalMs: retryMs, tolerates: () => true }, work);

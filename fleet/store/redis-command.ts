@@ -1,5 +1,6 @@
 /** Runs a command on one of the fleet's Redis servers as the admin user, using redis-cli or valkey-cli. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { waitFor } from '../../client/wait-for.js';
+import { ForegroundClock, sleep } from '../../runtime/process/clock.js';
 import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 import { dialFirst } from '../../bus/dial/dial-first.js';
 import type { StoreEndpoint } from '../../schemas/fleet/machines.js';
@@ -24,18 +25,18 @@ export async function runOnPrimary(
 async function findPrimary({ hosts, port }: StoreEndpoint): Promise<string> {
   if (hosts.length === 1) return hosts[0]!;
   const signal = AbortSignal.timeout(FIND_PRIMARY_MS);
-  for (; ; await pause(REDIAL_MS)) {
-    try {
-      const { host, socket } = await dialFirst(hosts, { port, signal, pause: () => pause(REDIAL_MS) });
-      socket.destroy();
-      return host;
-    } catch (error) {
-      if (signal.aborted)
-        throw new Error(
-          `no control-plane node serves the store on port ${port} (${hosts.join(', ')}): \`${commandLine('status')}\` shows what the cluster is waiting for`,
-          { cause: error },
-        );
-    }
+  const clock = new ForegroundClock();
+  const dial = { port, signal, pause: () => sleep(clock, REDIAL_MS) };
+  try {
+    const wait = { deadlineMs: Infinity, intervalMs: REDIAL_MS, tolerates: () => !signal.aborted };
+    const { host, socket } = await waitFor(wait, () => dialFirst(hosts, dial));
+    socket.destroy();
+    return host;
+  } catch (error) {
+    throw new Error(
+      `no control-plane node serves the store on port ${port} (${hosts.join(', ')}): \`${commandLine('status')}\` shows what the cluster is waiting for`,
+      { cause: error },
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 /** `troupe store move TYPE --to SERVER`. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import { RedisTypeCopy } from '../../runtime/snapshots/redis/redis-type-copy.js';
 import { isMovable } from '../../runtime/snapshots/servers/movable-types.js';
 import { moveType } from '../../runtime/snapshots/servers/move-type.js';
@@ -53,13 +54,16 @@ export function moveToServer(name: string, flags: StoreOptions & { readonly to: 
 
 /** Ends the move in progress, unless it shows signs of life. */
 async function endEarlierMove({ home, map, server }: StoreSession, clock: Clock): Promise<void> {
+  if (!map.move) return;
   const untilMs = clock.monotonic() + ABANDONED_AFTER_MS;
-  for (let now = map; now.move; now = await readMap(home)) {
-    const { phase, number, type, to } = now.move;
-    if (phase !== 'copying' || clock.monotonic() > untilMs) return settleMove(server, number);
-    if (now.version !== map.version) throw new Error(`${type} is being moved to ${to}: wait until that has ended`);
-    await sleep(clock, POLL_MS);
-  }
+  const abandoned = await waitFor({ deadlineMs: Infinity, intervalMs: POLL_MS, clock }, async () => {
+    const { move, version } = await readMap(home);
+    if (move?.phase !== 'copying' || clock.monotonic() > untilMs) return move;
+    if (version !== map.version)
+      throw new Error(`${move.type} is being moved to ${move.to}: wait until that has ended`);
+    return new Pending();
+  });
+  if (abandoned) await settleMove(server, abandoned.number);
 }
 
 function resolveType(name: string, types: readonly string[]): string {

@@ -1,6 +1,6 @@
 /** Runs a Redis server that only this process can access, to build the data files of a store. */
 import { once } from 'node:events';
-import { setTimeout as pause } from 'node:timers/promises';
+import { waitFor } from '../../client/wait-for.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { startProgram } from '../../runtime/programs/start-program.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
@@ -51,17 +51,18 @@ export async function withTemporaryRedis<T>(
   const access = { url: `redis://127.0.0.1:${port}/${database}`, password, cluster, incarnation: 'temporary' };
   const open = () => RedisStore.open({ ...ports, ...access, durability: { level: durability }, limits });
   try {
-    for (let tries = 1; ; tries++, await pause(tryEveryMs)) {
-      const store = await open().catch((error: Error) => error);
-      if (!(store instanceof Error)) {
-        try {
-          return await work(store);
-        } finally {
-          await store.close();
-        }
-      }
-      if (server.exitCode !== null) throw new Error(`failed to start Redis: ${lastOutput.trim().split('\n').at(-1)}`);
-      if (tries === triesMax) throw store;
+    // It counts tries, because each may be slow while the server loads a large file.
+    let tries = 0;
+    const tolerates = (): boolean => server.exitCode === null && ++tries < triesMax;
+    const wait = { deadlineMs: Infinity, intervalMs: tryEveryMs, tolerates };
+    const store = await waitFor(wait, open).catch((error: Error) => {
+      if (server.exitCode === null) throw error;
+      throw new Error(`failed to start Redis: ${lastOutput.trim().split('\n').at(-1)}`);
+    });
+    try {
+      return await work(store);
+    } finally {
+      await store.close();
     }
   } finally {
     server.kill('SIGTERM');

@@ -1,5 +1,5 @@
 /** Finds out why the control plane refuses this machine, and records it for the agent and for `troupe status`. */
-import { sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import { BackOff, withJitter } from '../../schemas/back-off.js';
 import { readStanding, writeStanding } from '../../server/node/standing-file.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
@@ -22,21 +22,26 @@ export async function followStanding(
   signal: AbortSignal,
 ): Promise<void> {
   const backOff = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
-  for (let attempt = 0; !signal.aborted; attempt++) {
+  const wait = { deadlineMs: Infinity, intervalMs: () => withJitter(backOff.next(), random), clock, signal };
+  let attempts = 0;
+  const query = async (): Promise<Pending | undefined> => {
+    if (signal.aborted) return undefined;
+    const attempt = attempts++;
     try {
       const fleet = directory.read();
       const [addresses, data] = [joinAddresses(fleet), agentDirectoryOf(fleet)];
       const route = { address: addresses[attempt % addresses.length]!, proxy: directory.readProxy() };
       const standing = (await requestStanding(route, directory, standingRequestOf(directory))) ?? 'Member';
-      if (signal.aborted) return;
+      if (signal.aborted) return undefined;
       const before = readStanding(data);
       writeStanding(data, standing);
       const problem = describeStanding(readStanding(data), fleet);
-      if (!problem) return;
+      if (!problem) return undefined;
       if (readStanding(data) !== before) logger.warn({}, problem);
     } catch (error) {
       logger.debug({ error: (error as Error).message }, "failed to query this machine's membership");
     }
-    await sleep(clock, withJitter(backOff.next(), random), signal).catch(() => {});
-  }
+    return new Pending();
+  };
+  await waitFor(wait, query).catch(() => {}); // Only the abort rejects.
 }

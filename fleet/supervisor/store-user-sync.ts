@@ -1,5 +1,6 @@
 /** Copies the fleet's Redis users to the servers of `troupe store add` whenever machines are added or removed. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 
@@ -28,12 +29,21 @@ export class StoreUserSync {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    while (this.#copied !== this.#wanted && !this.#isStopped) {
-      const wanted = this.#wanted;
-      if (await this.#copy()) this.#copied = wanted;
-      else await sleep(this.ports.clock, RETRY_MS);
-    }
+    const retry = { deadlineMs: Infinity, intervalMs: RETRY_MS, clock: this.ports.clock };
+    while (this.#isStale()) await waitFor(retry, () => this.#sync());
     this.#isRunning = false;
+  }
+
+  #isStale(): boolean {
+    return this.#copied !== this.#wanted && !this.#isStopped;
+  }
+
+  async #sync(): Promise<Pending | undefined> {
+    if (!this.#isStale()) return undefined;
+    const wanted = this.#wanted;
+    if (!(await this.#copy())) return new Pending();
+    this.#copied = wanted;
+    return undefined;
   }
 
   async #copy(): Promise<boolean> {

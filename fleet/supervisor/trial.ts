@@ -3,6 +3,7 @@
  * selected meanwhile, so neither a crash nor a power cut needs the new version's help to return to it.
  */
 import path from 'node:path';
+import { ignoreTimeout, Pending, waitFor } from '../../client/wait-for.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runningCluster } from '../../server/process/run-file.js';
@@ -63,11 +64,10 @@ export async function runTrial(
 
 /** The agent of a supervisor that has crashed receives SIGTERM, which a broken one may ignore. */
 async function waitForAgentExit(data: string, clock: ProcessContext['clock']): Promise<void> {
-  const endMs = clock.monotonic() + STOP_DEADLINE_MS;
-  for (;;) {
-    await sleep(clock, POLL_MS); // The child's last output also arrives meanwhile.
-    const agent = runningCluster(path.join(data, 'node'));
-    if (!agent) return;
-    if (clock.monotonic() > endMs) return void process.kill(agent.pid, 'SIGKILL');
-  }
+  const findAgent = () => runningCluster(path.join(data, 'node'));
+  await sleep(clock, POLL_MS); // The child's last output also arrives meanwhile.
+  const wait = { deadlineMs: STOP_DEADLINE_MS, intervalMs: POLL_MS, clock };
+  const hasExited = await waitFor(wait, () => (findAgent() ? new Pending() : true)).catch(ignoreTimeout);
+  const agent = hasExited ? undefined : findAgent();
+  if (agent) process.kill(agent.pid, 'SIGKILL');
 }

@@ -57,6 +57,23 @@ export async function pollUntil<T>(
   }
 }
 
+/**
+ * For a server's periodic work. Pauses, runs `work`, and so on until `signal` aborts. `intervalMs` is called for each
+ * pause. Rejects if `work` does.
+ */
+export async function repeatUntilAborted(
+  clock: Clock,
+  intervalMs: () => number,
+  signal: AbortSignal,
+  work: () => Promise<void>,
+): Promise<void> {
+  for (;;) {
+    await sleep(clock, intervalMs(), signal).catch(() => {});
+    if (signal.aborted) return;
+    await work();
+  }
+}
+
 /** The longest delay that setTimeout can take: 24.9 days. */
 const TIMEOUT_MS_MAX = 2_147_483_647;
 

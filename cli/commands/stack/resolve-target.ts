@@ -1,5 +1,5 @@
 /** Finds the stack and the services that the arguments `[name] [services...]` mean, for every stack command. */
-import { ignoring } from '../../../compose/deploy/stack-api.js';
+import { ignoring } from '../../../client/server-error.js';
 import { listWorkloads } from '../../../compose/operate/list-workloads.js';
 import { readFirstArgument } from '../../../compose/operate/read-arguments.js';
 import type { LoadedProject } from '../../../compose/project.js';

@@ -1,4 +1,5 @@
 /** `troupe stack rollback`. */
+import { ignoring } from '../../../client/server-error.js';
 import { checkRollback } from '../../../compose/deploy/apply-rollback.js';
 import { isDistributed } from '../../../compose/deploy/claim-support.js';
 import { dockerCommand as docker } from '../../../compose/deploy/docker-command.js';
@@ -8,7 +9,7 @@ import { servicesOf } from '../../../compose/deploy/revisions.js';
 import { checkKeptData, pullEarlierImages, rollBackStack } from '../../../compose/deploy/roll-back-stack.js';
 import { planRollback, type RollbackPlan } from '../../../compose/deploy/rollback-plan.js';
 import { explainFailure } from '../../../compose/deploy/rollout-failure.js';
-import { ignoring, STACK_KINDS } from '../../../compose/deploy/stack-api.js';
+import { STACK_KINDS } from '../../../compose/deploy/stack-api.js';
 import { tiedText } from '../../../compose/deploy/tied-services.js';
 import { checkOrigin, listWorkloads } from '../../../compose/operate/list-workloads.js';
 import { serviceNameOf } from '../../../schemas/stacks/service-actions.js';

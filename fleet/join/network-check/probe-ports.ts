@@ -1,6 +1,7 @@
 /** Tests whether this machine can open TCP connections. */
 import { dialTcp } from '../../../bus/dial/dial-tcp.js';
-import { type Clock, sleep } from '../../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
+import type { Clock } from '../../../runtime/process/clock.js';
 import { type Destination, describeUnreachable } from './needed-ports.js';
 
 /** Long enough for lost packets, for a server that is restarting, and for a virtual IP that is moving. */
@@ -38,7 +39,9 @@ async function probe(
   { from, to, clock, signal, timeoutMs = PROBE_MAX_MS }: ProbeOptions,
 ): Promise<number | string> {
   const { address: hostname, port, mayRefuse } = destination;
-  for (const endMs = clock.monotonic() + timeoutMs; ; await sleep(clock, RETRY_MS)) {
+  const endMs = clock.monotonic() + timeoutMs;
+  // Each attempt may take the time that is left, so none starts at the deadline.
+  return waitFor<number | string>({ deadlineMs: Infinity, intervalMs: RETRY_MS, clock }, async () => {
     const startMs = clock.monotonic();
     try {
       (await dialTcp({ hostname, port }, { signal, tcpTimeoutMs: Math.max(endMs - startMs, RETRY_MS) })).destroy();
@@ -48,6 +51,7 @@ async function probe(
       if (mayRefuse && code === 'ECONNREFUSED') return clock.monotonic() - startMs;
       if (signal?.aborted || clock.monotonic() + RETRY_MS >= endMs)
         return describeUnreachable(from, to, destination, code ?? message);
+      return new Pending();
     }
-  }
+  });
 }

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { ClusterClient } from '../../../client/cluster-client.js';
 import { registerAgain } from '../../../fleet/install/register-again.js';
 import { decideReturn, readReturning } from '../../../fleet/join/former-machines.js';
 import { findJoinServer, requestStanding } from '../../../fleet/join/join-client.js';
@@ -25,6 +24,7 @@ import { busKeyOf } from '../../harness/fixtures/bus-key.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { ManualClock } from '../../harness/stage/manual-clock.js';
 import { freePort } from '../../harness/cluster/nats-server.js';
+import { stubClient } from '../../harness/stage/stub-client.js';
 
 class MemoryRecords extends FleetRecords {
   stored = new Map<string, { kind: string; value: unknown }>();
@@ -65,7 +65,7 @@ async function start(t: ExecutionContext) {
   ensureFleetCertificates(hub, fleet, { clock, random });
   worker.write({ ...fleet, machine: 'w1', site: 'shop' });
   worker.writeSecret('ca', hub.secret('ca'));
-  const records = new MemoryRecords({ json: async () => {} } as unknown as ClusterClient);
+  const records = new MemoryRecords(stubClient(() => {}));
   const server = new JoinServer({
     directory: hub,
     fleet: () => fleet,

@@ -43,6 +43,15 @@ test('a list fails if its tokens keep expiring, or if there is no last page', as
   await t.throwsAsync(listNames(endless), { message: /no last one/ });
 });
 
+test('a list for a watch has the version of its first page', async (t) => {
+  const pages = [
+    { items: [{ metadata: { name: 'a' } }], metadata: { resourceVersion: '7', continue: 'b' } },
+    { items: [{ metadata: { name: 'b' } }], metadata: { resourceVersion: '9' } },
+  ];
+  const { items, resourceVersion } = await stubClient(() => pages.shift()).listWithVersion('/pods');
+  t.deepEqual([items.length, resourceVersion], [2, '7']);
+});
+
 test('only a 404 means that an object does not exist', async (t) => {
   t.is(await failingWith(404).find('/pod'), undefined);
   t.false(await failingWith(404).remove('/pod'));

@@ -1,5 +1,6 @@
 import test from 'ava';
 import { replaceReplicas } from '../../../../fleet/maintenance/evict-pods.js';
+import { stubClient } from '../../../harness/stage/stub-client.js';
 
 test("of a removed node's pods, only those of ReplicaSets are deleted at once", async (t) => {
   const items = ['ReplicaSet', 'StatefulSet', 'Job', undefined].map((kind) => ({
@@ -7,7 +8,7 @@ test("of a removed node's pods, only those of ReplicaSets are deleted at once", 
     spec: {},
   }));
   const requests: string[] = [];
-  const client = { get: async () => ({ items }), json: async (...words: string[]) => requests.push(words.join(' ')) };
-  await replaceReplicas(['m2'], client as never);
+  const client = stubClient((method, where) => (method === 'GET' ? { items } : requests.push(`${method} ${where}`)));
+  await replaceReplicas(['m2'], client);
   t.deepEqual(requests, ['DELETE /api/v1/namespaces/shop/pods/ReplicaSet']);
 });

@@ -2,6 +2,7 @@ import test from 'ava';
 import type { SettingsStatus } from '../../../../fleet/settings/settings-client.js';
 import { rollOut } from '../../../../fleet/settings/settings-rollout.js';
 import type { FleetSettings } from '../../../../schemas/fleet/settings.js';
+import { SkippingClock } from '../../../harness/stage/skipping-clock.js';
 
 const before: FleetSettings = { revision: 1, flags: {}, files: {} };
 const next: FleetSettings = { revision: 2, changedOn: 'm1', flags: { '--rebalance': [] }, files: {} };
@@ -10,10 +11,8 @@ const next: FleetSettings = { revision: 2, changedOn: 'm1', flags: { '--rebalanc
 function cluster(state: (machine: string) => Partial<SettingsStatus>) {
   const pushed: string[] = [];
   const stored = new Map<string, FleetSettings>();
-  let nowMs = 0;
   const done = rollOut(['m1', 'm2', 'm3'], before, next, {
-    monotonic: () => nowMs,
-    pause: async (ms) => void (nowMs += ms),
+    clock: new SkippingClock(),
     print: () => {},
     push: async (machine, settings) => {
       stored.set(machine, settings);

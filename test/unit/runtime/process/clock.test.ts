@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type Clock, pollUntil, SystemClock } from '../../../../runtime/process/clock.js';
+import { type Clock, pollUntil, repeatUntilAborted, SystemClock } from '../../../../runtime/process/clock.js';
 
 const DAY_MS = 86_400_000;
 
@@ -40,4 +40,15 @@ test('polling ends with the first result, or with a last check at the monotonic 
   const pollFor = (readyMs: number, clock = aJumpingClock()) =>
     pollUntil(clock, limits, () => clock.monotonic() >= readyMs && `at ${clock.monotonic()}`);
   t.deepEqual([await pollFor(0), await pollFor(30), await pollFor(31)], ['at 0', 'at 30', undefined]);
+});
+
+test('periodic work follows each pause, and ends without an error at the abort', async (t) => {
+  const clock = aJumpingClock();
+  const stop = new AbortController();
+  const timesMs: number[] = [];
+  const work = async (): Promise<void> => {
+    if (timesMs.push(clock.monotonic()) === 3) stop.abort();
+  };
+  await repeatUntilAborted(clock, () => 10 * (timesMs.length + 1), stop.signal, work);
+  t.deepEqual(timesMs, [10, 30, 60]);
 });
