@@ -35,8 +35,8 @@ const ORDER: readonly Place[] = ['KUBECONFIG', 'workingDirectory', 'parentDirect
 
 /**
  * Returns the first of: the cluster that a flag names, that of KUBECONFIG, the nearest `.troupe` upwards, and this
- * machine's fleet. `first` lists the places in which a released version of the command looked. They precede the others,
- * so that the command still finds the same cluster. Throws like `requireDefaultDirectory` if it comes to `./.troupe`.
+ * machine's fleet. `first` lists the places that a command prefers, as docs/reference/clients.md promises for those that
+ * work on a machine's files. Throws like `requireDefaultDirectory` if it comes to `./.troupe`.
  */
 export function findCluster(flags: ClusterFlags, first: readonly Place[] = []): FoundCluster | undefined {
   const named = findByFlags(flags);

@@ -32,7 +32,7 @@ export function requireLocal(found: FoundCluster | undefined): FoundCluster {
   throw new Error(withRunningClusters(`found ${describeCluster(found)}, but this command needs its files: ${fix}`));
 }
 
-/** Some commands look in other places first, as their released versions did, and then disagree with the rest. */
+/** Commands that work on a machine's files look in other places first, and may then disagree with the rest. */
 export function warnOfOtherCluster(found: FoundCluster): void {
   const usual = findUsualCluster();
   if (found.place === 'flag' || !usual || !isLocal(usual)) return;

@@ -1,6 +1,7 @@
 /** How a deployment treats the Services with stable addresses, which a stack can do without. */
 import { ServerError } from '../../client/cluster-client.js';
-import { hasAllPorts, SINGLE_REPLICA } from '../../schemas/stacks/service-address.js';
+import { addsStableAddress } from '../../migrations/readers/compose/deploy/stable-addresses.js';
+import { hasAllPorts } from '../../schemas/stacks/service-address.js';
 import type { Manifest } from '../convert/conversion.js';
 import type { Step } from './plan-step.js';
 
@@ -10,9 +11,5 @@ export const isAddressService = ({ kind, metadata }: Manifest): boolean => kind 
 export const lacksRoom = (object: Manifest, error: unknown): error is ServerError =>
   isAddressService(object) && error instanceof ServerError && /exceeded quota|range is full/.test(error.message);
 
-/** Whether the step only adds what an earlier release did not write, which is no change of the service. */
-export const isRetrofit = ({ object, live }: Step): boolean =>
-  isAddressService(object) ||
-  (object.metadata.annotations?.[SINGLE_REPLICA] !== undefined &&
-    live !== undefined &&
-    live.metadata.annotations?.[SINGLE_REPLICA] === undefined);
+/** Whether the step only concerns a stable address, which is no change of the service. */
+export const isAddressStep = (step: Step): boolean => isAddressService(step.object) || addsStableAddress(step);

@@ -31,7 +31,7 @@ import { keepEarlierContent } from './old-replica-sets.js';
 import { recordDeployment, recordResult, revertFailed, type UpdateRun } from './safe-update.js';
 import type { StackLock } from './stack-lock.js';
 import type { ImageFact } from '../convert/conversion.js';
-import { isRetrofit } from './address-steps.js';
+import { isAddressStep } from './address-steps.js';
 
 export interface DeployOptions extends BuildOptions, Naming {
   /** The user chose the namespace. */
@@ -238,7 +238,7 @@ function changeOf({ name, steps, workloadStep }: ServicePlan, { shared, pruned }
   const own = [
     workloadStep,
     ...steps,
-    ...shared.filter((step) => serviceOf(step.object) === name && !isRetrofit(step)),
+    ...shared.filter((step) => serviceOf(step.object) === name && !isAddressStep(step)),
   ];
   if (prunedOwn.length > 0 || own.some((step) => !isUnchanged(step) && step.action !== 'rerun')) return 'updated';
   return workloadStep.action === 'rerun' ? 'restarted' : 'unchanged';

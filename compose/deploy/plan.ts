@@ -1,5 +1,6 @@
 /** Plans a deployment, and finds all that the server would refuse. It writes nothing. */
 import { ServerError } from '../../client/cluster-client.js';
+import { readProjectDirectories } from '../../migrations/readers/compose/deploy/project-directories.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { SHARED_NETWORK_PREFIX } from '../../schemas/stacks/stack-labels.js';
 import type { Conversion, ConvertedService, Manifest } from '../convert/conversion.js';
@@ -9,7 +10,7 @@ import { CLAIM, namespaceManager, type StackApi } from './stack-api.js';
 import { StackError } from './stack-error.js';
 import { belongsTo, idOf, isDeployedBy, isExternal, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
 import type { Survey } from './survey.js';
-import { directoryOf, templateOf } from './stamp-workloads.js';
+import { templateOf } from './stamp-workloads.js';
 
 export interface ServicePlan extends ConvertedService {
   /** For `objects`. */
@@ -112,10 +113,9 @@ function findLeftovers(
   const inactive = disabledServices.filter((name) => unwanted.some((object) => serviceOf(object) === name));
   const names = new Set([...Object.keys(project.services), ...disabledServices]);
   const workloads = deployed.filter(isWorkload);
-  // Older releases recorded no directory. A service in common then suggests the same project.
-  const assumed = workloads.some((one) => !directoryOf(one) && names.has(serviceOf(one)!)) ? directory : undefined;
+  const directories = readProjectDirectories(workloads, directory, names);
   const orphans = workloads
-    .filter((one) => !removeOrphans && !names.has(serviceOf(one)!) && (directoryOf(one) ?? assumed) !== directory)
+    .filter((one) => !removeOrphans && !names.has(serviceOf(one)!) && directories.get(one) !== directory)
     .map((one) => serviceOf(one)!);
   const left = [...inactive, ...orphans];
   // A service that is left running may use any shared object.

@@ -31,8 +31,8 @@ export interface PodContext {
 
 type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
 
-/** On a node of an earlier release, a container that exits at once is Ready for a moment. */
-const SETTLE_MS = 500;
+/** A node reports a container without a health check as ready once it has run for half a second. */
+const UNPROBED_START_MS = 2_000;
 const SETTLE_AFTER_CRASH_MS = 5_000;
 /** For problems that usually pass, such as a Secret that has not reached the node. */
 const GRACE_MS = 5_000;
@@ -138,12 +138,11 @@ export function describeExit({ exitCode, reason, message }: Termination): string
 }
 
 function runningState(pod: Pod, { ready, restartCount }: ContainerStatus, context: PodContext): State {
-  const { service, events, earlierRestarts } = context;
+  const { service, events } = context;
   const ageMs = context.ageMs(`${pod.metadata.uid} ${restartCount} running`);
   const isProbed = pod.spec.containers[0]!.readinessProbe !== undefined;
-  if (ready && (isProbed || earlierRestarts !== undefined || ageMs >= SETTLE_MS))
-    return { phase: 'ready', detail: isProbed ? 'healthy' : 'running' };
-  if (ready || (!isProbed && ageMs < 4 * SETTLE_MS)) return starting('starting');
+  if (ready) return { phase: 'ready', detail: isProbed ? 'healthy' : 'running' };
+  if (!isProbed && ageMs < UNPROBED_START_MS) return starting('starting');
   const log = { pod, previous: false };
   const failure = events.findLast(({ reason }) => reason === 'Unhealthy')?.message;
   if (failure === undefined) return { ...starting('waiting for its health check'), log };

@@ -28,7 +28,7 @@ export interface RollbackRun {
   readonly isDistributed: boolean;
 }
 
-/** Throws StackError if an older node would delete VOLUME paths without a claim with the pods that are replaced. */
+/** Throws StackError if a node would delete VOLUME paths without a claim with the pods that are replaced. */
 export async function checkKeptData({ restored, removed }: RollbackPlan, run: RollbackRun): Promise<void> {
   const { api, stack } = run;
   if (run.isDistributed) return;

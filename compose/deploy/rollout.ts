@@ -1,5 +1,6 @@
 /** Starts each service as soon as its dependencies allow, and waits until all are ready or one has failed. */
 import { hasCode, ignoring } from '../../client/server-error.js';
+import { describeNewAddresses } from '../../migrations/readers/compose/deploy/stable-addresses.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { completedPatch, deployedPatch, STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
 import type { ServiceDependency } from '../convert/conversion.js';
@@ -10,7 +11,7 @@ import type { ServiceObserver, ServiceState } from './service-observer.js';
 import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import type { WatchedObjects } from './watched-objects.js';
-import { isAddressService, isRetrofit, lacksRoom } from './address-steps.js';
+import { isAddressService, lacksRoom } from './address-steps.js';
 import { serviceOf } from './stack-objects.js';
 import { RUN_ONCE, runsOnce } from '../../schemas/stacks/pod-settings.js';
 
@@ -57,10 +58,8 @@ export async function applyShared(context: RolloutContext, steps: readonly Step[
     });
   await Promise.all(steps.filter(({ object }) => !isAddressService(object)).map(apply));
   await Promise.all(steps.filter(({ object }) => isAddressService(object)).map(apply));
-  if (steps.filter((step) => isRetrofit(step) && !isAddressService(step.object)).length > 1)
-    context.reporter.warn(
-      'services now have stable addresses. Restart those that resolve names only at their start, such as nginx, once',
-    );
+  const warning = describeNewAddresses(steps.filter(({ object }) => !isAddressService(object)));
+  if (warning) context.reporter.warn(warning);
 }
 
 export class Rollout {
@@ -155,7 +154,7 @@ export class Rollout {
     if (state.phase !== 'finished') return;
     if (workload.kind !== 'Deployment')
       return reporter.warn(`${name} exited with code 0, so it runs again and again, because it is global`);
-    // The cluster does the same a few seconds later, unless it is of an earlier release or has only copies.
+    // The cluster does the same a few seconds later, unless it has only copies.
     if (service.workloadStep.patch) return this.#inBackground(api.patch(applied, completedPatch(applied)));
     const spec = workload['spec'] as { readonly replicas: number };
     const annotations = { ...workload.metadata.annotations, [STOPPED_REPLICAS]: String(spec.replicas) };

@@ -1,4 +1,5 @@
 /** Records what a deployment changes, and brings back the earlier version of failed services that have no data. */
+import { withImageVolumes } from '../../migrations/readers/compose/deploy/with-image-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { Plan, ServicePlan } from './plan.js';
 import { isUnchanged } from './plan-step.js';
@@ -13,7 +14,7 @@ import { belongsTo, hasCondition, isTerminating, isWorkload, serviceOf } from '.
 import { ServiceTies, tiedText } from './tied-services.js';
 import { areImagePathsKnown, writesData } from './template-references.js';
 import type { PlanInput } from './prepare-plan.js';
-import { isRetrofit } from './address-steps.js';
+import { isAddressStep } from './address-steps.js';
 import { formatTime } from '../../schemas/meta/time.js';
 
 export interface UpdateRun extends RollbackRun {
@@ -28,7 +29,7 @@ const DEPLOY_AGAIN = 'Correct the problem, then deploy again.';
 function changesOf({ shared, services, pruned }: Plan): Change[] {
   // A stable address stays through a rollback, as long as its service does.
   const existing = services.filter(({ workloadStep }) => workloadStep.live).map(({ name }) => name);
-  const undone = shared.filter((step) => !(isRetrofit(step) && existing.includes(serviceOf(step.object)!)));
+  const undone = shared.filter((step) => !(isAddressStep(step) && existing.includes(serviceOf(step.object)!)));
   const steps = [...undone, ...services.flatMap((service) => [...service.steps, service.workloadStep])];
   const changed = steps.filter(
     (step) => !isUnchanged(step) && !step.isStart && step.action !== 'rerun' && step.object.kind !== CLAIM,
@@ -37,14 +38,6 @@ function changesOf({ shared, services, pruned }: Plan): Change[] {
     ...changed.map(({ object, live }) => changeOf(object, live)),
     ...pruned.map((live) => ({ ...changeOf(live, live), isPruned: true })),
   ];
-}
-
-/** Earlier releases did not record the VOLUME paths, which a rollback needs to find their data. */
-function withImageVolumes(change: Change, images: PlanInput['images']): Change {
-  const { before } = change;
-  if (!before || !isWorkload(before)) return change;
-  const annotations = { ...before.metadata.annotations, ...images.recordOf(before) };
-  return { ...change, before: { ...before, metadata: { ...before.metadata, annotations } } };
 }
 
 /** A crashing container is ready now and then, so one that has restarted does not count. */

@@ -67,7 +67,7 @@ export class ServiceObserver {
     return stuck;
   }
 
-  /** Returns the pods that stay although `restart` has changed, or that an earlier release created. */
+  /** Returns the pods whose restart policy differs from their workload's. A change of `restart` does not replace them. */
   podsWithOldPolicy(service: ServicePlan, workload: KubeObject): Pod[] {
     if (this.isDistributed || workload.metadata.annotations?.[RUN_ONCE] === undefined) return [];
     return this.watched

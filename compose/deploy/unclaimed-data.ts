@@ -63,11 +63,12 @@ export async function findUnclaimedData(
   return (await Promise.all(found)).flat();
 }
 
+/** An outdated worker keeps running its pods, but may not declare the feature. It deletes such data with the pod. */
 async function findObstacle(api: StackApi, nodeName: string): Promise<string | undefined> {
   try {
     const node = await api.find('Node', nodeName);
-    const isOlder = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
-    return isOlder ? `node ${nodeName} runs an older Troupe: upgrade the node first` : undefined;
+    const losesVolumes = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
+    return losesVolumes ? `node ${nodeName} does not keep volumes without a claim: upgrade the node first` : undefined;
   } catch (error) {
     if (!hasCode(error, 403)) throw error;
   }
@@ -75,7 +76,7 @@ async function findObstacle(api: StackApi, nodeName: string): Promise<string | u
   const query = { namespace: api.namespace, node: nodeName };
   const list = await api.request<DeletedVolumeList>('GET', DELETED_VOLUMES_PATH, { query }).catch(ignoring(403, 404));
   if (list?.failures.length === 0) return undefined;
-  return `node ${nodeName} is unreachable or runs an older Troupe: ask an administrator to check it`;
+  return `node ${nodeName} is unreachable or does not keep volumes without a claim: ask an administrator to check it`;
 }
 
 /** Only a built-in volume can take over a directory, whichever class is the default. */

@@ -114,7 +114,7 @@ function chooseWorkloads(request: ControlRequest): KubeObject[] {
   );
 }
 
-/** Older nodes delete the VOLUME paths that have no claim with the pod. */
+/** Throws StackError if a node would delete VOLUME paths without a claim with the pods. */
 async function checkData(
   { api, watched, reporter, deadlineMs }: Context,
   { action, stack }: ControlRequest,

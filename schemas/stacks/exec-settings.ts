@@ -1,6 +1,7 @@
 /**
  * The user, variables and directory of `stack exec`, which Kubernetes' exec lacks. They precede the command as a program
- * that cannot exist, so an older server or node fails instead of ignoring them, and audit and admission see them.
+ * that cannot exist, so a server that does not know them fails instead of ignoring them, and audit and admission see
+ * them.
  */
 
 const EXEC_SETTINGS = '/proc/upgrade-troupe-for-exec-settings';

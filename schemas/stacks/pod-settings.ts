@@ -1,6 +1,6 @@
 /**
- * Annotations that a stack's pods get from their Deployment, by way of its ReplicaSet. In the pod template, they would
- * replace the pods of every stack that an earlier release deployed.
+ * Annotations that a stack's pods get from their Deployment, by way of its ReplicaSet. In the pod template, adding
+ * or changing one would replace the pods.
  */
 import type { Container, ObjectMeta, Pod } from '../meta/object.js';
 

@@ -1,7 +1,7 @@
 /**
  * A stack's service has two Services. The headless one has its names. The other has a cluster IP that nodes forward to
- * the pods on all ports, and those nodes resolve the names to it. Older nodes and other DNS servers know neither
- * annotation, and resolve the names to the pods, so no client gets an address that its node does not forward.
+ * the pods on all ports, and those nodes resolve the names to it. Other DNS servers know neither annotation, and
+ * resolve the names to the pods.
  */
 import type { ObjectMeta } from '../meta/object.js';
 import { stackAnnotations, stackLabels } from './stack-labels.js';

@@ -18,7 +18,7 @@ export const replicaMountsOf = ({ containers, volumes }: Pod['spec']): { name: s
     return emptyDir && !emptyDir.medium && !readOnly && !subPath && name.endsWith(`-${hashOf(mountPath)}`);
   });
 
-/** The stack commands parse this Event, also from older nodes, so it must not change. */
+/** The stack commands parse this Event, also from nodes of the previous release, so it must not change. */
 export const lostVolumesMessage = (paths: readonly string[]): string =>
   `the image's VOLUME ${paths.join(', ')} is lost when the pod is replaced; mount a volume there to keep it`;
 

@@ -21,9 +21,9 @@ const exited = (exitCode: number, restartCount = 0) => ({
   containerStatuses: [{ restartCount, state: { terminated: { exitCode } } }],
 });
 
-test('a container without a health check is ready only once it has stayed up for a moment', (t) => {
-  t.is(judge(running(true), {}, 0), 'starting: starting');
-  t.is(judge(running(true), {}, 500), 'ready: running');
+test('a container without a health check is starting until its node reports it as ready', (t) => {
+  t.is(judge(running(false), {}, 0), 'starting: starting');
+  t.is(judge(running(true), {}, 0), 'ready: running');
   t.is(judge(running(true), { healthcheck: {} }, 0), 'ready: healthy');
 });
 

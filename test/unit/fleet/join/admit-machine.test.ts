@@ -14,6 +14,7 @@ import { type MachineRecord, machineSecretName, tokenSecretName } from '../../..
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 import { busKeyOf } from '../../../harness/fixtures/bus-key.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { stubClient } from '../../../harness/stage/stub-client.js';
 
 const DAY_MS = 86_400_000;
 
@@ -35,7 +36,7 @@ function createCluster(
     addMachine: (machine: MachineRecord) => put(machineSecretName(machine.name), '', machine),
     deleteMachine: (name: string, nowMs: number): Promise<boolean> =>
       FleetRecords.prototype.deleteMachine.call(records, name, nowMs),
-    client: { json: async () => {} },
+    client: stubClient(() => {}),
   } as unknown as FleetRecords;
   const clock = new ManualClock();
   const fleet = { controlMachines, storePort, ports: { join: 16443 } } as Fleet;
