@@ -11,7 +11,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';
-import { columnsOf } from '../../output/table.js';
+import { columnsOf } from '../../../server/process/table.js';
 
 export interface ReportOptions extends ConnectOptions {
   readonly output?: 'json';
