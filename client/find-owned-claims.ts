@@ -1,7 +1,6 @@
 /** Finds the claims that the garbage collector would delete together with some objects. */
 import { type KubeObject, keyOfObject } from '../schemas/meta/object.js';
 import type { ClusterClient } from './cluster-client.js';
-import { findObject } from './find-object.js';
 import { pathOf, type ResourceType } from './resource-types.js';
 import type { ApiObject } from './session.js';
 
@@ -20,7 +19,7 @@ export async function findOwnedClaims(
       if (!isDeleted.has(uid)) {
         isDeleted.set(uid, false); // References may form a cycle.
         const type = types.find((one) => one.kind === kind && one.group === groupOf(apiVersion));
-        const owner = type && (await findObject<KubeObject>(client, pathOf(type, metadata.namespace, name)));
+        const owner = type && (await client.find<KubeObject>(pathOf(type, metadata.namespace, name)));
         isDeleted.set(uid, owner?.metadata?.uid === uid && (await hasDeletedOwner(owner)));
       }
       if (isDeleted.get(uid)) return true;

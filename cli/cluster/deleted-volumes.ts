@@ -7,7 +7,7 @@ import {
   type DeletedVolumeList,
 } from '../../schemas/messages/deleted-volumes.js';
 import { followUpLine } from '../../server/process/command-line.js';
-import { explainOldServer } from '../../client/old-server.js';
+import { explainUnservedPath } from '../../client/unserved-path.js';
 import { stderr } from '../../server/process/terminal.js';
 
 export interface DeletedClaimOptions extends ConnectOptions {
@@ -27,7 +27,7 @@ export const queryOf = ({ node, namespace, volume, isUnknown }: DeletedVolume): 
 export async function readDeleted(client: ClusterClient, namespace: string | undefined): Promise<DeletedVolumeList> {
   const list = await client
     .get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { namespace, unknown: 'true' })
-    .catch(explainOldServer('volume'));
+    .catch(explainUnservedPath('volume'));
   for (const { node, message } of list.failures)
     stderr.line(`Warning: cannot list the deleted volumes of node ${node}: ${message}`);
   return list;

@@ -1,7 +1,6 @@
 /** Applies objects server-side: namespaces and CRDs first, then the rest in their order. */
 import { text } from 'node:stream/consumers';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
-import { findObject } from '../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
 import { warningsOf } from '../../client/transport/read-response.js';
@@ -82,7 +81,7 @@ async function applyObject(
   if (applied.get(key)?.hash === hash) return undefined;
   applied.delete(key);
   const where = pathOf(type, namespace, object.metadata.name);
-  const live = await findObject(client, where);
+  const live = await client.find<ApiObject>(where);
   const marks = live?.metadata.annotations ?? {};
   if (live && (!marks[FILE_ANNOTATION] || marks[ADOPTED_ANNOTATION])) annotations[ADOPTED_ANNOTATION] = 'true';
   if (isHelmChart(object) && annotations[CONFIG_ANNOTATION] === undefined) {

@@ -4,7 +4,6 @@
  */
 import { createHmac, randomBytes } from 'node:crypto';
 import type { ClusterClient } from '../../client/cluster-client.js';
-import { findObject } from '../../client/find-object.js';
 import type { ApiObject } from '../../client/session.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { FileCondition, ManifestFile, ManifestFileStatus } from '../../schemas/manifests/manifest-file.js';
@@ -114,7 +113,8 @@ async function ensureKey(client: ClusterClient): Promise<string> {
   const data = { key: randomBytes(32).toString('base64') };
   const body = { apiVersion: 'v1', kind: 'Secret', metadata: { name: KEY_SECRET }, immutable: true, data };
   const secret =
-    (await findObject(client, `${SECRETS}/${KEY_SECRET}`)) ?? (await client.json<ApiObject>('POST', SECRETS, { body }));
+    (await client.find<ApiObject>(`${SECRETS}/${KEY_SECRET}`)) ??
+    (await client.json<ApiObject>('POST', SECRETS, { body }));
   const key = (secret['data'] as Partial<typeof data> | undefined)?.key;
   if (!key) throw new Error(`the Secret kube-system/${KEY_SECRET} has no key: delete it`);
   return key;

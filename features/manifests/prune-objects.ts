@@ -1,6 +1,5 @@
 /** Deletes the objects that were removed from a file. */
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
-import { findObject } from '../../client/find-object.js';
 import { findOwnedClaims } from '../../client/find-owned-claims.js';
 import { pathOf, type ResourceType } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
@@ -58,7 +57,7 @@ async function pruneObject({ client, types, report }: PruneContext, file: string
   const type = typeOf(types, entry);
   if (!type) return true; // Its objects were deleted with its CRD.
   const where = pathOf(type, entry.namespace ?? 'default', entry.name);
-  const live = await findObject(client, where);
+  const live = await client.find<ApiObject>(where);
   // Otherwise another file has taken the object over, or it was never applied from this one.
   if (live?.metadata.annotations?.[FILE_ANNOTATION] !== file) return true;
   const reason = await whyKept(client, types, live);
@@ -72,7 +71,7 @@ async function pruneObject({ client, types, report }: PruneContext, file: string
     report(`${file}: pruned ${describeEntry(entry)}`);
   }
   // An uninstallation needs the chart's service account.
-  return !isHelmChart(entry) || (await findObject(client, where)) === undefined;
+  return !isHelmChart(entry) || (await client.find<ApiObject>(where)) === undefined;
 }
 
 /** The claims of a federated object exist only in its members. */

@@ -9,12 +9,12 @@ import {
   toFaultRequest,
 } from '../../schemas/chaos/faults-api.js';
 import type { OwnedActorReport } from '../../schemas/messages/admin.js';
-import { explainOldServer } from '../../client/old-server.js';
+import { explainUnservedPath } from '../../client/unserved-path.js';
 import type { ClusterAdmin } from './cluster-admin.js';
 
 const faultsPath = '/troupe/v1/faults';
-const explainActors = explainOldServer('actors without --bus');
-const explainChaos = explainOldServer('chaos without --bus');
+const explainActors = explainUnservedPath('actors without --bus');
+const explainChaos = explainUnservedPath('chaos without --bus');
 
 export class ApiAdmin implements ClusterAdmin {
   readonly cluster: string;

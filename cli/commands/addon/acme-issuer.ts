@@ -1,10 +1,10 @@
 /** The ClusterIssuer that `troupe addon enable cert-manager --acme-email` creates. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import { findObject } from '../../../client/find-object.js';
+import { Pending, type Wait, waitFor } from '../../../client/wait-for.js';
 import { conditionIn, DEFAULT_ISSUER } from '../../../schemas/domains/issuance.js';
 import { parseDurationMs } from '../../../schemas/go/duration.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { Progress } from '../../../server/process/progress.js';
 import { ADDON_LABEL, isAddon } from './addon-chart.js';
 
 export const CERT_MANAGER = 'cert-manager';
@@ -24,7 +24,7 @@ export interface AcmeSettings {
 }
 
 export const readIssuer = (client: ClusterClient): Promise<KubeObject | undefined> =>
-  findObject<KubeObject>(client, ISSUER_PATH);
+  client.find<KubeObject>(ISSUER_PATH);
 
 /** What `given` omits stays, except for the CA of another server. Throws one line. Pure. */
 export function acmeIssuer(live: KubeObject | undefined, given: AcmeSettings): object {
@@ -57,22 +57,23 @@ function withWait(solvers: readonly object[], wait: string): readonly object[] {
 
 /** Resolves with the CA's URL once the account is registered. Idempotent. Throws one line. */
 export async function applyIssuer(client: ClusterClient, body: object, timeoutMs: number): Promise<string> {
-  const deadlineMs = performance.now() + Math.min(timeoutMs, WAIT_MS_MAX);
   const query = { fieldManager: 'troupe-addon', force: 'true', fieldValidation: 'Strict' };
   const call = { query, body, contentType: 'application/apply-patch+yaml' };
-  for (let obstacle = ''; ; await sleep(POLL_MS)) {
-    try {
-      const issuer = await client.json<KubeObject>('PATCH', ISSUER_PATH, call);
-      const ready = conditionIn(issuer, 'Ready');
-      const status = ready?.observedGeneration === issuer.metadata.generation ? ready?.status : undefined;
-      if (status === 'True') return issuer['spec'].acme.server;
-      if (status === 'False') throw new Error(`the ClusterIssuer ${DEFAULT_ISSUER} is not ready: ${ready?.message}`);
-      obstacle = 'cert-manager has not registered the account';
-    } catch (error) {
-      if (!(error instanceof ServerError) || (error.status.code ?? 0) < 500) throw error;
-      obstacle = error.message;
-    }
-    if (performance.now() > deadlineMs)
-      throw new Error(`timed out waiting for the ClusterIssuer ${DEFAULT_ISSUER}: ${obstacle}. Run the command again`);
-  }
+  const progress = new Progress();
+  const wait: Wait = {
+    deadlineMs: Math.min(timeoutMs, WAIT_MS_MAX),
+    intervalMs: POLL_MS,
+    tolerates: (error) => error instanceof ServerError && (error.status.code ?? 0) >= 500,
+    onProgress: (reason) => progress.print(`Waiting for the ClusterIssuer ${DEFAULT_ISSUER}: ${reason}`),
+    timeoutMessage: (reason) =>
+      `timed out waiting for the ClusterIssuer ${DEFAULT_ISSUER}: ${reason}. Run the command again`,
+  };
+  return waitFor<string>(wait, async () => {
+    const issuer = await client.json<KubeObject>('PATCH', ISSUER_PATH, call);
+    const ready = conditionIn(issuer, 'Ready');
+    const status = ready?.observedGeneration === issuer.metadata.generation ? ready?.status : undefined;
+    if (status === 'True') return issuer['spec'].acme.server;
+    if (status === 'False') throw new Error(`the ClusterIssuer ${DEFAULT_ISSUER} is not ready: ${ready?.message}`);
+    return new Pending('cert-manager has not registered the account');
+  });
 }

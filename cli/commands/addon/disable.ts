@@ -1,6 +1,5 @@
 /** `troupe addon disable`. Deleting the HelmChart uninstalls the release; its account is deleted afterwards. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
-import { findObject } from '../../../client/find-object.js';
 import type { ApiObject } from '../../../client/session.js';
 import { withClient } from '../../../client/with-client.js';
 import { isAddon, stateOf } from './addon-chart.js';
@@ -33,14 +32,13 @@ export async function disableAddon(name: string, options: DisableOptions): Promi
 }
 
 async function deleteOwn(client: ClusterClient, where: string): Promise<void> {
-  const live = await findObject(client, where);
-  if (live && isAddon(live))
-    await client.json('DELETE', where, { body: { preconditions: { uid: live.metadata.uid } } });
+  const live = await client.find<ApiObject>(where);
+  if (live && isAddon(live)) await client.remove(where, { preconditions: { uid: live.metadata.uid } });
 }
 
 async function assertUnused(client: ClusterClient, { name, dependents }: Addon): Promise<void> {
   for (const [where, isDependent] of Object.entries(dependents)) {
-    const list = await findObject<{ kind: string; items: readonly ApiObject[] }>(client, where);
+    const list = await client.find<{ kind: string; items: readonly ApiObject[] }>(where);
     const [first, ...others] = list?.items.filter(isDependent) ?? [];
     if (!list || !first) continue;
     const shown = [first.metadata.namespace, first.metadata.name].filter(Boolean).join('/');

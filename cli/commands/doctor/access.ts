@@ -12,12 +12,11 @@ export async function accessFindings(
   anonymousStatus: number,
   start: (...args: string[]) => string,
 ): Promise<Finding[]> {
-  const listed = async <T>(where: string) => (await client.get<{ items: readonly T[] }>(where)).items;
   const [roles, clusterBindings, bindings, namespaces] = await Promise.all([
-    listed<Role>(`${rbac}/clusterroles`),
-    listed<Binding>(`${rbac}/clusterrolebindings`),
-    listed<Binding>(`${rbac}/rolebindings`),
-    listed<Namespace>('/api/v1/namespaces'),
+    client.list<Role>(`${rbac}/clusterroles`),
+    client.list<Binding>(`${rbac}/clusterrolebindings`),
+    client.list<Binding>(`${rbac}/rolebindings`),
+    client.list<Namespace>('/api/v1/namespaces'),
   ]);
   const facts = { roles, clusterBindings, bindings, namespaces, anonymousReadsSecrets: anonymousStatus < 300 };
   return judgeAccess({ ...facts, everyUserReadsSecrets: await canUnprivilegedUserReadSecrets(client) }, start);

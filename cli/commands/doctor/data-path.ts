@@ -24,7 +24,7 @@ const TEST_QUERY = { test: 'true', namespace: '-' };
 const GRANT = 'ask for the permissions in docs/security/access.md#permissions-for-diagnostics';
 const NOT_ROUTED = 'Service addresses are not routed, so there is nothing to test';
 
-type Client = Pick<ClusterClient, 'get'>;
+type Client = Pick<ClusterClient, 'get' | 'list'>;
 
 const statusOf = ({ status }: Node, wanted: string) => status?.conditions?.find(({ type }) => type === wanted)?.status;
 const isForbidden = (error: unknown): boolean => error instanceof ServerError && error.status.code === 403;
@@ -62,7 +62,7 @@ const onNodes = (finding: Finding, names: string): Finding => ({ ...finding, say
 
 async function listNodes(client: Client, only: string | undefined): Promise<readonly Node[]> {
   if (only !== undefined) return [await client.get<Node>(`/api/v1/nodes/${encodeURIComponent(only)}`)];
-  return (await client.get<{ items: readonly Node[] }>('/api/v1/nodes')).items;
+  return client.list<Node>('/api/v1/nodes');
 }
 
 async function testNode(client: Client, node: Node): Promise<Finding[]> {

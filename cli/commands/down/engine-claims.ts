@@ -9,8 +9,8 @@ const ANSWER_MS_MAX = 5_000;
 export async function readEngineClaims(data: string): Promise<string[]> {
   const client = await ClusterClient.connect({ data }, MACHINE_CLIENT);
   const call = { signal: AbortSignal.timeout(ANSWER_MS_MAX) };
-  const { items } = await client
-    .json<{ readonly items: readonly PersistentVolume[] }>('GET', '/api/v1/persistentvolumes', call)
+  const items = await client
+    .list<PersistentVolume>('/api/v1/persistentvolumes', {}, call)
     .finally(() => client.close());
   const claims = items.filter((volume) => directoryOfVolume(volume)).flatMap(({ spec }) => spec.claimRef ?? []);
   return claims.map(({ namespace, name }) => `${namespace}/${name}`).sort();

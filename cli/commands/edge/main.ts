@@ -3,7 +3,6 @@
  */
 import { text } from 'node:stream/consumers';
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { stepLines } from '../../output/network-view.js';
 import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
@@ -63,7 +62,7 @@ async function queryNodes<Reported>(
   node: string | undefined,
   ask: (nodePath: string) => Promise<Reported>,
 ): Promise<Reported> {
-  const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
+  const items = await client.list('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
   if (node !== undefined && !names.includes(node)) throw new Error(`node ${node} not found`);
   for (const name of node === undefined ? names : [node]) {

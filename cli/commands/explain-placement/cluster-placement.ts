@@ -1,5 +1,5 @@
 /** Reads how a workload of a federated namespace is placed, and what one member receives. */
-import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { ClusterClient } from '../../../client/cluster-client.js';
 import { pathOf, type ResourceType, shownName } from '../../../client/resource-types.js';
 import {
   type Allocation,
@@ -25,11 +25,6 @@ export interface ClusterPlacement {
   readonly auction?: RecordedAuction | undefined;
 }
 
-const unlessMissing = (error: unknown): undefined => {
-  if (error instanceof ServerError && error.status.code === 404) return undefined;
-  throw error;
-};
-
 export interface NamedObject {
   readonly type: ResourceType;
   readonly name: string;
@@ -48,7 +43,7 @@ export async function readClusterPlacement(
   if (message === undefined && type.group === 'apps') return undefined;
   const allocations = `/apis/troupe.dev/v1/namespaces/${encodeURIComponent(namespace)}/allocations`;
   const path = `${allocations}/${encodeURIComponent(allocationNameOf(type.kind, name))}`;
-  const { spec, status } = (await client.get<Allocation>(path).catch(unlessMissing)) ?? {};
+  const { spec, status } = (await client.find<Allocation>(path)) ?? {};
   if (message === undefined && !spec) return undefined;
   const { placement, mode, clusters = [] } = spec ?? {};
   return {
@@ -70,7 +65,7 @@ export async function readMemberManifest(
   const { plural, group, namespaced } = type;
   const work = workNameOf(group ? `${plural}.${group}` : plural, keyOf(namespaced ? namespace : undefined, name));
   const path = `/apis/${MULTICLUSTER_VERSION}/namespaces/${encodeURIComponent(workNamespaceOf(member))}/works/${work}`;
-  const { spec } = (await client.get<Work>(path).catch(unlessMissing)) ?? {};
+  const { spec } = (await client.find<Work>(path)) ?? {};
   if (spec && !spec.tombstone) return spec.workload.manifests[0]!;
   throw new Error(
     `cluster ${member} receives no ${shownName(type, name)} in namespace ${namespace}: check the names, and the Placement's status`,

@@ -3,7 +3,7 @@
  * For a DaemonSet, it shows which nodes have no pod and why, and for a workload of a federation each cluster's bid.
  */
 import type { PlacementExplanation } from '../../../schemas/messages/placement.js';
-import type { DaemonSet, KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
+import type { DaemonSet, Node, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { ResourceTypes } from '../../../client/resource-types.js';
 import { yamlText } from '../../../schemas/openapi/yaml-text.js';
@@ -84,10 +84,11 @@ async function explainPod(client: ClusterClient, pod: string, namespace: string)
 
 async function explainDaemonSet(client: ClusterClient, name: string, namespace: string): Promise<ExplainResult> {
   const where = `namespaces/${encodeURIComponent(namespace)}`;
-  const listOf = async <T extends KubeObject>(path: string) =>
-    (await client.get<{ readonly items: readonly T[] }>(`/api/v1/${path}`)).items;
   const set = await client.get<DaemonSet>(`/apis/apps/v1/${where}/daemonsets/${encodeURIComponent(name)}`);
-  const [nodes, pods] = await Promise.all([listOf<Node>('nodes'), listOf<Pod>(`${where}/pods`)]);
+  const [nodes, pods] = await Promise.all([
+    client.list<Node>('/api/v1/nodes'),
+    client.list<Pod>(`/api/v1/${where}/pods`),
+  ]);
   const explained = daemonPlacement(set, nodes, pods);
   return { explained, lines: daemonLines(explained) };
 }

@@ -11,7 +11,7 @@ export async function describePurge(crds: readonly KubeObject[], options: Connec
     const objects: KubeObject[] = [];
     for (const { spec } of crds) {
       const type = types.find(({ group, kind }) => group === spec.group && kind === spec.names.kind);
-      if (type) objects.push(...(await client.get<{ items: KubeObject[] }>(pathOf(type, undefined))).items);
+      if (type) objects.push(...(await client.list(pathOf(type, undefined))));
     }
     if (objects.length === 0) return '';
     const claims = await findOwnedClaims(

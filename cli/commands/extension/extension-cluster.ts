@@ -1,10 +1,10 @@
 /** The cluster that the extension commands work on, and an extension's objects in it. */
-import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { endpointOf } from '../../../client/endpoint-of.js';
 import type { ApiEndpoint } from '../../../client/transport/api-endpoint.js';
 import { ApiRequests } from '../../../client/transport/api-requests.js';
 import { listCollection } from '../../../client/transport/follow-collection.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import { printWarning } from '../../../client/warnings.js';
 import { type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import * as kinds from '../../../sdk/definitions/built-in-kinds.js';
@@ -174,6 +174,9 @@ export class ExtensionCluster {
 }
 
 export async function waitUntil(what: string, timeoutMs: number, isDone: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + timeoutMs; !(await isDone()); await pause(POLL_MS))
-    if (performance.now() > endMs) throw new Error(`timed out after ${timeoutMs / 1_000} s waiting for ${what}`);
+  const timeoutMessage = (): string => `timed out after ${timeoutMs / 1_000} s waiting for ${what}`;
+  await waitFor(
+    { deadlineMs: timeoutMs, intervalMs: POLL_MS, timeoutMessage },
+    async () => (await isDone()) || new Pending(),
+  );
 }

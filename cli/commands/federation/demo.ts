@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import { awaitProgram } from '../../../runtime/programs/await-program.js';
 import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
 import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
@@ -75,11 +75,11 @@ class DemoClusters {
 
 async function deploy(api: HttpMemberApi): Promise<void> {
   for (const object of demoObjects) await api.apply(object);
-  for (const endMs = performance.now() + ROLLOUT_MS; performance.now() < endMs; await pause(POLL_MS)) {
+  const timeoutMessage = (): string => "the demo's Deployment did not become available";
+  await waitFor({ deadlineMs: ROLLOUT_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
     const deployment = await api.get(demoDeployment);
-    if (deployment?.['status']?.availableReplicas === demoDeployment.spec.replicas) return;
-  }
-  throw new Error("the demo's Deployment did not become available");
+    return deployment?.['status']?.availableReplicas === demoDeployment.spec.replicas || new Pending();
+  });
 }
 
 async function setUp(clusters: DemoClusters, progress: Progress): Promise<void> {

@@ -1,8 +1,8 @@
 /** `troupe federation join`: makes the member's key, enrols it at the hub, and installs the agent. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import { newUserKey, parseUserSeed } from '../../../bus/user-keys.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import {
   fetchHubCa,
@@ -101,20 +101,24 @@ async function join(api: HttpMemberApi, token: JoinToken, options: JoinOptions) 
 async function waitForAgent(api: HttpMemberApi, membership: Membership, progress: Pick<Progress, 'print'>) {
   const store = new WorkStore(api);
   const shown = new Set<string>();
-  for (const endMs = performance.now() + CONNECT_MS; performance.now() < endMs; await pause(POLL_MS)) {
+  const timeoutMessage = (): string => describeUnconnected(membership, shown.size > 0);
+  await waitFor({ deadlineMs: CONNECT_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
     const connection = await readConnection(api, membership);
-    if (connection?.connectedTo !== undefined && (await store.readMark())) return;
+    if (connection?.connectedTo !== undefined && (await store.readMark())) return undefined;
     for (const error of connection?.errors ?? []) {
       if (!shown.has(error)) progress.print(`The agent cannot connect to ${printableLine(error)}. It keeps trying …`);
       shown.add(error);
     }
-  }
-  const where = membership.isBuiltIn
-    ? "the cluster's log"
-    : `\`kubectl -n ${AGENT_NAMESPACE} describe pods\` and their logs`;
-  const advice =
-    shown.size > 0 ? 'check that the cluster can reach the hub, or set HTTPS_PROXY for the agent' : `see ${where}`;
-  throw new Error(`the cluster has joined, but its agent has not connected yet, and keeps trying: ${advice}`);
+    return new Pending();
+  });
+}
+
+function describeUnconnected({ isBuiltIn }: Membership, hasErrors: boolean): string {
+  const where = isBuiltIn ? "the cluster's log" : `\`kubectl -n ${AGENT_NAMESPACE} describe pods\` and their logs`;
+  const advice = hasErrors
+    ? 'check that the cluster can reach the hub, or set HTTPS_PROXY for the agent'
+    : `see ${where}`;
+  return `the cluster has joined, but its agent has not connected yet, and keeps trying: ${advice}`;
 }
 
 export async function joinFederation(

@@ -1,7 +1,7 @@
 /** `troupe federation leave`: revokes the member at its hub and removes the agent. Workloads keep running. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { ignoreTimeout, Pending, waitFor } from '../../../client/wait-for.js';
 import type { MemberApi } from '../../../features/federation/member-agent/member-api.js';
 import { requestLeave } from '../../../features/federation/member-agent/transport/hub-client.js';
 import { StatusError } from '../../../schemas/errors.js';
@@ -32,8 +32,8 @@ async function tellHub(membership: Membership): Promise<string | undefined> {
 /** Waits a while for it to be gone, so that the cluster can join again at once. */
 export async function removeAgentNamespace(api: MemberApi): Promise<void> {
   if (!(await api.get(agentNamespace))?.metadata.deletionTimestamp) await api.delete(agentNamespace);
-  const endMs = performance.now() + REMOVAL_MS;
-  while (performance.now() < endMs && (await api.get(agentNamespace))) await pause(POLL_MS);
+  const wait = { deadlineMs: REMOVAL_MS, intervalMs: POLL_MS };
+  await waitFor(wait, async () => (await api.get(agentNamespace)) && new Pending()).catch(ignoreTimeout);
 }
 
 export function leaveFederation(options: ConnectOptions): Promise<void> {

@@ -31,9 +31,9 @@ export function createEnrolmentToken(options: CreateOptions): Promise<string> {
   return withCluster(options, async (records, client) => {
     await assertOwnCluster(options);
     // Only the warning needs the list.
-    const sites = await client.get<{ items: Site[] }>('/apis/troupe.dev/v1/sites').catch(() => undefined);
+    const sites = await client.list<Site>('/apis/troupe.dev/v1/sites').catch(() => undefined);
     const token = await createJoinToken(wanted, tokenContextOf(new FleetDirectory(options.fleet), records), Date.now());
-    if (sites && !sites.items.some(({ metadata }) => metadata.name === options.site))
+    if (sites && !sites.some(({ metadata }) => metadata.name === options.site))
       stderr.line(`Warning: Site ${options.site} does not exist: check the name with \`${followUpLine('sites')}\`.`);
     return `Created enrolment token ${parseJoinToken(token).id} for site ${options.site}. Run this in the disk image:\n\n  ${commandLine('enrolment', ['prepare', token])}\n`;
   });

@@ -1,6 +1,6 @@
 /** `troupe machines release`. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { Pending, type Wait, waitFor } from '../../../client/wait-for.js';
 import { withClient } from '../../../client/with-client.js';
 import { isOutOfService, RELEASE_TAINT } from '../../../schemas/kinds/core/node-failure.js';
 import { keyOfObject, type Node, type Pod } from '../../../schemas/meta/object.js';
@@ -50,10 +50,8 @@ async function readLostNode(client: ClusterClient, name: string, overruled: read
 }
 
 async function listPods(client: ClusterClient, node: string): Promise<Pod[]> {
-  const { items } = await client.get<{ items: Pod[] | null }>('/api/v1/pods', {
-    fieldSelector: `spec.nodeName=${node}`,
-  });
-  return (items ?? []).filter((pod) => !hasFinished(pod));
+  const pods = await client.list<Pod>('/api/v1/pods', { fieldSelector: `spec.nodeName=${node}` });
+  return pods.filter((pod) => !hasFinished(pod));
 }
 
 /** Fails with a conflict if the node has changed since it was read. */
@@ -71,14 +69,17 @@ async function reportRelease(client: ClusterClient, node: string, pods: readonly
   const staying = pods.filter(staysWhenReleased);
   const leaving = new Set(pods.filter((pod) => !staysWhenReleased(pod)).map(({ metadata }) => metadata.uid));
   stderr.line(`Releasing the pods of ${node}...`);
-  for (const startMs = performance.now(); ; await sleep(POLL_MS)) {
+  const wait: Wait = {
+    deadlineMs: WAIT_MS,
+    intervalMs: POLL_MS,
+    onProgress: (names) => stderr.line(`  waiting for the deletion of ${names}`),
+    timeoutMessage: (names) =>
+      `timed out waiting for the deletion of ${names}: the cluster keeps trying; see \`${followUpLine('problems', [])}\``,
+  };
+  await waitFor(wait, async () => {
     const left = (await listPods(client, node)).filter(({ metadata }) => leaving.has(metadata.uid));
-    if (left.length === 0) break;
-    if (performance.now() - startMs > WAIT_MS)
-      throw new Error(
-        `timed out waiting for the deletion of ${summarizeNames(left.map(keyOfObject))}: the cluster keeps trying; see \`${followUpLine('problems', [])}\``,
-      );
-  }
+    return left.length > 0 ? new Pending(summarizeNames(left.map(keyOfObject))) : undefined;
+  });
   stdout.line(`Released ${leaving.size} pod${leaving.size === 1 ? '' : 's'} of ${node}, and its CSI volumes.`);
   if (staying.length > 0)
     stdout.line(

@@ -20,9 +20,9 @@ const shownVersionOf = (gitVersion?: string): string => troupeVersionIn(gitVersi
 async function listApiVersions(data: string | undefined): Promise<void> {
   await prepareConnectionErrors({ data });
   const client = await ClusterClient.connect({ data });
-  const [{ gitVersion }, { items }] = await Promise.all([
+  const [{ gitVersion }, items] = await Promise.all([
     client.get<{ gitVersion: string }>('/version'),
-    client.get<{ items: readonly Node[] }>('/api/v1/nodes'),
+    client.list<Node>('/api/v1/nodes'),
   ]).finally(() => client.close());
   const rows = items.map(({ metadata, status }) => [
     'node',

@@ -73,7 +73,7 @@ export async function resolveArguments(
     const found =
       names.length > 0
         ? names
-        : (await session.client.get<{ items: ApiObject[] }>(session.at(type), { labelSelector: selector })).items.map(
+        : (await session.client.list<ApiObject>(session.at(type), { labelSelector: selector })).map(
             ({ metadata }) => metadata.name,
           );
     refs.push(...found.map((name) => ({ type, name, where: session.at(type, name) })));

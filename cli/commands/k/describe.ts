@@ -60,7 +60,7 @@ async function objectsOf(
 ): Promise<readonly ApiObject[]> {
   const apiVersion = apiVersionOf(type);
   if (names.length > 0) return Promise.all(names.map((name) => client.get<ApiObject>(at(type, name))));
-  return (await client.get<{ items: ApiObject[] }>(at(type), { labelSelector })).items.map((item) => ({
+  return (await client.list<ApiObject>(at(type), { labelSelector })).map((item) => ({
     ...item,
     apiVersion,
     kind: type.kind,
@@ -160,7 +160,7 @@ async function eventsOf({ client, types }: Session, { metadata, kind }: ApiObjec
   const where = metadata.namespace
     ? `/api/${type.version}/namespaces/${metadata.namespace}/events`
     : `/api/${type.version}/events`;
-  return (await client.get<{ items: Event[] }>(where, { fieldSelector })).items;
+  return client.list<Event>(where, { fieldSelector });
 }
 
 function eventLines(events: readonly Event[]): string[] {

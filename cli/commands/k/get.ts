@@ -7,8 +7,9 @@ import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import { ServerError } from '../../../client/cluster-client.js';
 import { collectionOf, pathOf, type ResourceType, shownName, type Target } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
-import { type Table, TablePrinter, tableType, type TableView } from '../../../server/process/table.js';
+import { type Table, TablePrinter, type TableView } from '../../../server/process/table.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
+import { readTable } from './read-table.js';
 import { tableTransport } from './table-transport.js';
 
 export interface GetOptions {
@@ -18,10 +19,6 @@ export interface GetOptions {
   readonly watchOnly?: boolean;
   readonly selector?: string;
   readonly fieldSelector?: string | undefined;
-}
-
-interface ObjectList {
-  readonly items: readonly ApiObject[];
 }
 
 export async function get(session: Session, args: readonly string[], options: GetOptions): Promise<number> {
@@ -40,7 +37,7 @@ async function printTables(session: Session, targets: readonly Target[], options
     const lines: string[] = [];
     for (const where of pathsOf(session, target, options)) {
       try {
-        const table = await session.client.json<Table>('GET', where, { query: queryOf(options), accept: tableType });
+        const table = await readTable(session.client, where, queryOf(options));
         if (table.rows.length > 0) lines.push(...printer.lines(table));
       } catch (error) {
         if (!(error instanceof ServerError)) throw error;
@@ -63,10 +60,10 @@ async function printObjects(session: Session, targets: readonly Target[], option
   const found: ApiObject[] = [];
   for (const target of targets) {
     for (const where of pathsOf(session, target, options)) {
-      const answer = await session.client.get<ApiObject & Partial<ObjectList>>(where, queryOf(options));
-      const { kind } = target.type;
-      const apiVersion = apiVersionOf(target.type);
-      found.push(...(answer.items ? answer.items.map((item) => ({ ...item, apiVersion, kind })) : [answer]));
+      if (target.names.length > 0) found.push(await session.client.get<ApiObject>(where, queryOf(options)));
+      else
+        for await (const item of session.client.listEach<ApiObject>(where, queryOf(options)))
+          found.push({ ...item, apiVersion: apiVersionOf(target.type), kind: target.type.kind });
     }
   }
   const isSingle = found.length === 1 && targets.every(({ names }) => names.length > 0);

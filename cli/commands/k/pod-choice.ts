@@ -32,8 +32,7 @@ export async function choosePod(
 }
 
 export async function podsOf(session: Session, labelSelector: string): Promise<readonly ApiObject[]> {
-  return (await session.client.get<{ items: ApiObject[] }>(session.at(session.types.named('pods')), { labelSelector }))
-    .items;
+  return session.client.list<ApiObject>(session.at(session.types.named('pods')), { labelSelector });
 }
 
 export function chooseContainer(pod: ApiObject, wanted: string | undefined): string {

@@ -1,8 +1,9 @@
 /** Waits for an object by polling, which unlike a watch needs only the permission to get it. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { OUTAGE_MS_MAX } from '../../../client/follow-in-command.js';
+import { hasCode } from '../../../client/server-error.js';
 import type { ApiObject } from '../../../client/session.js';
+import { ignoreTimeout, Pending, type Wait, waitFor } from '../../../client/wait-for.js';
 
 const POLL_MS = 250;
 
@@ -19,16 +20,19 @@ export async function pollObject(
   isReached: Goal,
   deadlineMs = Infinity,
 ): Promise<boolean> {
-  for (let seenAtMs = performance.now(); ; await pause(POLL_MS)) {
+  const wait: Wait = {
+    deadlineMs: deadlineMs - performance.now(),
+    intervalMs: POLL_MS,
+    tolerates: (error) => !(error instanceof ServerError) || (error.status.code ?? 500) >= 500,
+    toleranceMs: OUTAGE_MS_MAX,
+  };
+  const check = async (): Promise<true | Pending> => {
     try {
-      if (isReached(await client.json<ApiObject>('GET', where, { retry: 'throttled' }))) return true;
-      seenAtMs = performance.now();
-      if (seenAtMs >= deadlineMs) return false;
+      return isReached(await client.json<ApiObject>('GET', where, { retry: 'throttled' })) || new Pending();
     } catch (error) {
-      const code = error instanceof ServerError ? error.status.code : undefined;
-      if (code === 404 && isReached(undefined)) return true;
-      const isOutage = code === undefined || code >= 500;
-      if (!isOutage || performance.now() >= Math.min(deadlineMs, seenAtMs + OUTAGE_MS_MAX)) throw error;
+      if (hasCode(error, 404) && isReached(undefined)) return true;
+      throw error;
     }
-  }
+  };
+  return (await waitFor(wait, check).catch(ignoreTimeout)) ?? false;
 }

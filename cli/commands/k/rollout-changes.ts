@@ -48,7 +48,7 @@ async function forEachNamed(
 /** Newest first. */
 async function listRevisions({ client, types, at }: Session, workload: KubeObject): Promise<Revision[]> {
   const type = types.requireForObject('apps/v1', workload.kind === 'Deployment' ? 'ReplicaSet' : 'ControllerRevision');
-  const { items } = await client.get<{ items: (ReplicaSet | ControllerRevision)[] }>(at(type));
+  const items = await client.list<ReplicaSet | ControllerRevision>(at(type));
   return revisionsOf(workload, items);
 }
 

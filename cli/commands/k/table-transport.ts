@@ -4,7 +4,9 @@ import type { ApiCall, ApiTransport, WatchEvent } from '../../../client/transpor
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { type Table, tableType } from '../../../server/process/table.js';
 
-const objectsOf = ({ rows }: Table): KubeObject[] =>
+export type RowObject = KubeObject & { readonly row: Table['rows'][number] };
+
+export const objectsOf = ({ rows }: Table): RowObject[] =>
   (rows ?? []).map((row) => ({ ...(row.object as KubeObject), row }));
 
 /** `onColumns` is called for each list. */

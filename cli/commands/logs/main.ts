@@ -1,9 +1,10 @@
 /** `troupe logs`: searches, follows or purges the nodes' log archives through `/troupe/v1/logs`. */
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient } from '../../../client/cluster-client.js';
 import { ResourceTypes } from '../../../client/resource-types.js';
 import { responseTimeMs } from '../../../client/response-time.js';
+import { hasCode } from '../../../client/server-error.js';
 import { ForegroundClock } from '../../../runtime/process/clock.js';
 import type { PurgeResult, SearchItem, SearchSummary } from '../../../schemas/logs/log-search.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
@@ -49,8 +50,8 @@ export async function runLogs(targets: readonly string[], options: LogsOptions, 
     const batches = follow ? resumeSearch({ clock: new ForegroundClock(), open, warn }) : (await open({})).batches;
     await search(batches, options, isTailDefault);
   } catch (error) {
-    const isOld = error instanceof ServerError && error.status.code === 404 && !error.status.reason;
-    if (isOld) throw new Error(`this cluster has no log search: upgrade it, or use ${commandText('k', 'logs POD')}`);
+    if (hasCode(error, 404) && !error.status.reason)
+      throw new Error(`this cluster has no log search: use ${commandText('k', 'logs POD')}`);
     throw error;
   } finally {
     client.close();

@@ -1,7 +1,8 @@
 /** Continues `troupe logs -f` after the connection was lost, without repeating or missing lines. */
-import { ServerError } from '../../../client/cluster-client.js';
+import { hasCode } from '../../../client/server-error.js';
+import { type Wait, waitFor } from '../../../client/wait-for.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import { backOffMs } from '../../../schemas/back-off.js';
+import { BackOff } from '../../../schemas/back-off.js';
 import { FOLLOW_OUTAGE_MS_MAX, LogPosition } from '../../../schemas/logs/log-position.js';
 import { logTimeOf } from '../../../schemas/logs/log-run.js';
 import type { SearchItem } from '../../../schemas/logs/log-search.js';
@@ -77,17 +78,13 @@ export async function* resumeSearch(ports: ResumePorts): AsyncGenerator<readonly
 }
 
 async function reopen({ clock, open }: ResumePorts, parameters: Parameters): Promise<OpenedSearch> {
-  const deadlineMs = clock.monotonic() + FOLLOW_OUTAGE_MS_MAX;
-  let resume: string | undefined = 'true';
-  for (let retries = 0; ; retries++) {
-    await sleep(clock, backOffMs(retries, RETRY_MS.first, RETRY_MS.max));
-    try {
-      return await open({ ...parameters, resume });
-    } catch (error) {
-      const code = (error instanceof ServerError && error.status.code) || 0;
-      // Older servers do not know the parameter.
-      if (code === 400 && resume) resume = undefined;
-      else if (FINAL_CODES.includes(code) || clock.monotonic() > deadlineMs) throw error;
-    }
-  }
+  const backOff = new BackOff(RETRY_MS.first, RETRY_MS.max);
+  const wait: Wait = {
+    deadlineMs: FOLLOW_OUTAGE_MS_MAX,
+    intervalMs: () => backOff.next(),
+    tolerates: (error) => !hasCode(error, ...FINAL_CODES),
+    clock,
+  };
+  await sleep(clock, backOff.next());
+  return waitFor(wait, () => open({ ...parameters, resume: 'true' }));
 }

@@ -1,9 +1,8 @@
 /** `troupe monitoring enable` and `disable`. They write API objects; the host that the settings name does the rest. */
 import { readFileSync, statSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
 import {
   DEFAULT_SETTINGS,
   findSettingsError,
@@ -55,7 +54,7 @@ export async function enableMonitoring(options: EnableOptions): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
     await readStatus(client);
-    const stored = await client.get<KubeObject>(SECRET).catch(ignoreNotFound);
+    const stored = await client.find(SECRET);
     const wanted = { ...(stored ? readMonitoringSettings(stored) : DEFAULT_SETTINGS), ...changesOf(options) };
     throwIf(findSettingsError(wanted));
     const settings = { ...wanted, host: await chooseHost(client, wanted.host) };
@@ -82,7 +81,7 @@ export async function disableMonitoring(options: ConnectOptions): Promise<void> 
   const client = await ClusterClient.connect(options);
   try {
     const paths = [SECRET, ...Object.keys(IDENTITY).filter((path) => !path.includes('/clusterroles/'))];
-    for (const path of paths) await client.json('DELETE', path).catch(ignoreNotFound);
+    for (const path of paths) await client.remove(path);
     stdout.write(
       "Monitoring is off, and its servers stop within 30 s. The samples stay in `monitoring` in the host's data directory.\n",
     );
@@ -93,11 +92,6 @@ export async function disableMonitoring(options: ConnectOptions): Promise<void> 
 
 function throwIf(problem: string | undefined): void {
   if (problem !== undefined) throw new Error(problem);
-}
-
-function ignoreNotFound(error: unknown): undefined {
-  if (error instanceof ServerError && error.status.code === 404) return undefined;
-  throw error;
 }
 
 function changesOf(options: EnableOptions): Partial<MonitoringSettings> {
@@ -141,16 +135,14 @@ async function ensurePackages({ excludeJobs }: MonitoringSettings, assumeYes = f
 }
 
 async function waitUntilRunning(client: ClusterClient): Promise<void> {
-  for (const endMs = performance.now() + START_MS; ; await sleep(POLL_MS)) {
+  const wait = { deadlineMs: START_MS, intervalMs: POLL_MS, timeoutMessage: (reason: string) => reason };
+  const running = await waitFor(wait, async () => {
     const status = await readStatus(client);
-    if (isRunning(status)) {
-      const lines = [...statusLines(status), '', 'Run `troupe monitoring status` to see targets and alerts.'];
-      return void stdout.lines(lines);
-    }
+    if (isRunning(status)) return status;
+    const failure = `monitoring is enabled, but not running on host ${status.host}`;
     const error = status.error ?? status.prometheus?.error ?? status.alertmanager?.error;
-    if (error === undefined && performance.now() < endMs) continue;
-    throw new Error(
-      `monitoring is enabled, but not running on host ${status.host}: ${error ?? 'the servers are still starting'}`,
-    );
-  }
+    if (error !== undefined) throw new Error(`${failure}: ${error}`);
+    return new Pending(`${failure}: the servers are still starting`);
+  });
+  stdout.lines([...statusLines(running), '', 'Run `troupe monitoring status` to see targets and alerts.']);
 }

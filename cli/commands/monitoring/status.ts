@@ -1,5 +1,6 @@
 /** `troupe monitoring status`. It exits with 1 if monitoring is enabled and a server is not ready. */
-import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { hasCode } from '../../../client/server-error.js';
 import type { MonitoringStatus, ServerStatus } from '../../../schemas/monitoring/monitoring-settings.js';
 import { stdout } from '../../../server/process/terminal.js';
 
@@ -25,8 +26,8 @@ export const isRunning = ({ error, prometheus, alertmanager }: MonitoringStatus)
 
 export const readStatus = (client: ClusterClient): Promise<MonitoringStatus> =>
   client.get<MonitoringStatus>('/monitoring/status').catch((error: unknown) => {
-    if (!(error instanceof ServerError) || error.status.code !== 404) throw error;
-    throw new Error('this cluster does not support monitoring: upgrade its control plane');
+    if (!hasCode(error, 404)) throw error;
+    throw new Error('this cluster does not support monitoring: check that the kubeconfig selects a Troupe cluster');
   });
 
 export async function showMonitoring(options: ConnectOptions & { readonly output?: 'json' }): Promise<void> {

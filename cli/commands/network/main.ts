@@ -2,7 +2,7 @@
  * `troupe network`: shows how a node routes Service addresses, and traces connections. It queries nodes through the
  * API.
  */
-import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
+import type { Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { parseServiceReference } from '../../../networking/trace/service-reference.js';
 import { formatNetworkStatus, traceLines } from '../../output/network-view.js';
@@ -58,7 +58,7 @@ export async function traceNetwork(podName: string, service: string, options: Ne
 }
 
 async function onlyNode(client: ClusterClient): Promise<string> {
-  const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
+  const items = await client.list('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
   if (names.length === 1) return names[0]!;
   if (names.length === 0) throw new Error('the cluster has no nodes');

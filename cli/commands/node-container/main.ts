@@ -2,8 +2,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { Duplex } from 'node:stream';
-import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
+import { type Wait, waitFor } from '../../../client/wait-for.js';
 import { claimedVolumes } from '../../../node-agent/volumes/volume-directories.js';
 import { type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { DONE, ENGINE_SOCKET, VOLUME_MOUNT } from '../../../server/node/container/messages.js';
@@ -80,11 +80,14 @@ async function removePods(clusterId: string, kills: boolean): Promise<void> {
 
 /** Waits for the agent of a `troupe up` that has been killed. Throws if another one keeps running. */
 async function openExclusively(clusterId: string): Promise<EngineMachine> {
-  for (let waitedMs = 0; !lock; waitedMs += LOCK_POLL_MS) {
-    lock = await lockDirectory('/run').catch(() => pause(LOCK_POLL_MS, undefined));
-    if (waitedMs === STOP_MS_MAX) new Progress().print("Waiting for the node's previous agent to stop …");
-    if (!lock && waitedMs > SILENCE_MS_MAX + STOP_MS_MAX)
-      throw new Error('another Troupe process manages this node; is this data directory a copy of a running one?');
-  }
+  const wait: Wait = {
+    deadlineMs: SILENCE_MS_MAX + STOP_MS_MAX,
+    intervalMs: LOCK_POLL_MS,
+    tolerates: () => true,
+    quietMs: STOP_MS_MAX,
+    onProgress: () => new Progress().print("Waiting for the node's previous agent to stop …"),
+    timeoutMessage: () => 'another Troupe process manages this node; is this data directory a copy of a running one?',
+  };
+  lock ??= await waitFor(wait, () => lockDirectory('/run'));
   return EngineMachine.open(clusterId);
 }

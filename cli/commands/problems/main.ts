@@ -1,7 +1,7 @@
 /** `troupe problems`. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import type { ProblemList } from '../../../schemas/problems/problem.js';
-import { explainOldServer } from '../../../client/old-server.js';
+import { explainUnservedPath } from '../../../client/unserved-path.js';
 import { problemLines } from './problems-view.js';
 import { stdout } from '../../../server/process/terminal.js';
 
@@ -22,7 +22,7 @@ export async function showProblems(options: ProblemsOptions): Promise<void> {
   try {
     const list = await client
       .get<ProblemList>('/troupe/v1/problems', { namespace, logLines: tail })
-      .catch(explainOldServer('problems'));
+      .catch(explainUnservedPath('problems'));
     const view = { namespace, width: process.stdout.columns || undefined };
     if (output === 'json') stdout.json(list);
     else stdout.lines(problemLines(list, view));

@@ -1,6 +1,6 @@
 /** Restarts a cluster of `troupe up` through systemd, which would otherwise start a second process. */
 import { existsSync } from 'node:fs';
-import { ForegroundClock, pollUntil } from '../../../runtime/process/clock.js';
+import { ignoreTimeout, Pending, waitFor } from '../../../client/wait-for.js';
 import { tryReadText } from '../../../runtime/process/try-read.js';
 import { runProgram } from '../../../runtime/programs/run-program.js';
 import type { Progress } from '../../../server/process/progress.js';
@@ -37,7 +37,7 @@ export function restartUnit(unit: Unit, data: string, progress: Progress): Promi
     await runProgram('systemctl', [...unit.scope, 'restart', '--', unit.name]);
     const pid = await queryMainPid(unit);
     const isReady = (): boolean => runningCluster(data)?.pid === pid;
-    await pollUntil(new ForegroundClock(), READY, () => isReady() || !existsSync(`/proc/${pid}`));
+    await waitFor(READY, () => isReady() || !existsSync(`/proc/${pid}`) || new Pending()).catch(ignoreTimeout);
     if (!isReady())
       throw new Error(
         `${unit.name} did not become ready: see \`${['journalctl', ...unit.scope, '-u', unit.name].join(' ')}\``,

@@ -1,5 +1,6 @@
 /** `troupe sites`: reads the `report` subresource of each Site. */
-import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { ignoring } from '../../../client/server-error.js';
 import type { Site } from '../../../schemas/sites/site.js';
 import type { SiteReport } from '../../../schemas/sites/site-report.js';
 import { nodeLines, siteLines } from './sites-view.js';
@@ -33,7 +34,7 @@ async function readNamed(client: ClusterClient, name: string): Promise<SiteRepor
 }
 
 async function readAll(client: ClusterClient): Promise<SiteReport[]> {
-  const { items = [] } = (await unlessNotFound(client.get<{ items: readonly Site[] }>(SITES))) ?? {};
+  const items = (await client.list<Site>(SITES).catch(ignoring(404))) ?? [];
   const reports: SiteReport[] = [];
   for (let at = 0; at < items.length; at += CONCURRENT_SITES_MAX) {
     const batch = items.slice(at, at + CONCURRENT_SITES_MAX).map(({ metadata }) => read(client, metadata.name));
@@ -43,10 +44,4 @@ async function readAll(client: ClusterClient): Promise<SiteReport[]> {
 }
 
 const read = (client: ClusterClient, name: string): Promise<SiteReport | undefined> =>
-  unlessNotFound(client.get<SiteReport>(`${SITES}/${encodeURIComponent(name)}/report`));
-
-const unlessNotFound = <T>(request: Promise<T>): Promise<T | undefined> =>
-  request.catch((error: unknown) => {
-    if (error instanceof ServerError && error.status.code === 404) return undefined;
-    throw error;
-  });
+  client.find<SiteReport>(`${SITES}/${encodeURIComponent(name)}/report`);

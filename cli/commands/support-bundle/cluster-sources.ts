@@ -19,11 +19,6 @@ const NODES_MAX = 20;
 /** Messages about these kinds quote the user's files and chart values. */
 const QUOTING_KINDS = ['HelmChart', 'ManifestFile'];
 
-interface Page {
-  readonly items: readonly KubeObject[];
-  readonly metadata?: { readonly continue?: string };
-}
-
 /** If the API is unreachable, that is the only gap reported. */
 export const clusterSource = (options: ConnectOptions, known: KnownSecrets): Source => ({
   name: 'cluster/version.json',
@@ -46,17 +41,15 @@ function resourceSource(client: ClusterClient, resource: CollectedResource, know
     name: fields ? `cluster/${plural}.jsonl` : `redaction of the values of ${plural}`,
     async collect({ note, add }) {
       const items: unknown[] = [];
-      let next: string | undefined;
-      do {
-        const page = await client.get<Page>(resource.path, { limit: String(PAGE_OBJECTS), continue: next });
-        for (const object of page.items) {
-          if (fields) known.allow(object.metadata.name);
-          known.add(fields ? pickFields(object, secrets) : decodedValues(object as Secret));
-          items.push(fields && pickFields(withoutQuotes(object), [...METADATA, ...fields]));
+      for await (const object of client.listEach(resource.path, {}, { pageItems: PAGE_OBJECTS })) {
+        if (items.length === OBJECTS_MAX) {
+          note(`only the first ${OBJECTS_MAX} were read`);
+          break;
         }
-        next = page.metadata?.continue || undefined;
-      } while (next && items.length < OBJECTS_MAX);
-      if (next) note(`only the first ${OBJECTS_MAX} were read`);
+        if (fields) known.allow(object.metadata.name);
+        known.add(fields ? pickFields(object, secrets) : decodedValues(object as Secret));
+        items.push(fields && pickFields(withoutQuotes(object), [...METADATA, ...fields]));
+      }
       if (plural === 'nodes') add(networkSources(client, items as Node[], note));
       return fields && { kind: 'list', items };
     },

@@ -1,6 +1,6 @@
 /** Creates CustomResourceDefinitions through the API, so that they are decoded and validated as any client's are. */
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
-import { pollUntil, SystemClock } from '../../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../../schemas/meta/object.js';
 import type { Definition } from '../../../chaos/test-cluster/read-definitions.js';
@@ -13,9 +13,10 @@ export async function installDefinitions(kubeconfig: string, definitions: readon
   const client = await ClusterClient.connect({ kubeconfig });
   try {
     for (const definition of definitions) await create(client, definition);
-    for (const definition of definitions)
-      if (!(await pollUntil(new SystemClock(), POLL, () => isEstablished(client, definition))))
-        throw new Error(`timed out waiting for ${definition.object.metadata.name} to be established`);
+    for (const definition of definitions) {
+      const pending = new Pending(`${definition.object.metadata.name} to be established`);
+      await waitFor(POLL, async () => (await isEstablished(client, definition)) || pending);
+    }
   } finally {
     client.close();
   }

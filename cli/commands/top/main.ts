@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { parseLongDurationMs } from '../../../schemas/logs/long-duration.js';
 import { type SelectorInput, selectorText } from '../../../schemas/meta/label-selector.js';
 import type { UsageHistoryList } from '../../../schemas/monitoring/usage-history.js';
-import { explainOldServer } from '../../../client/old-server.js';
+import { explainUnservedPath } from '../../../client/unserved-path.js';
 import { CHART_WIDTH, topLines, type TopView } from './top-view.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
@@ -47,7 +47,7 @@ export async function showTop(target: readonly string[], options: TopOptions): P
     const query = { ...selection, sinceSeconds: String(sinceSeconds), stepSeconds };
     const list = await client
       .get<UsageHistoryList>(`/troupe/v1/history/${isNodes ? 'nodes' : 'pods'}`, query)
-      .catch(explainOldServer('top'));
+      .catch(explainUnservedPath('top'));
     if (options.output) stdout.json(list);
     else stdout.lines(topLines(list, options, isNodes));
     const namespace = isNodes || options.allNamespaces ? undefined : (options.namespace ?? client.namespace);

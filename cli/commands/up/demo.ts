@@ -1,7 +1,7 @@
 /** `troupe up --demo`: deploys deploy/examples/hello.yaml and serves a page that shows which pod responded. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { ignoreTimeout, Pending, waitFor } from '../../../client/wait-for.js';
 import { buildDemoImage, DEMO_IMAGE } from '../../../server/node/demo-image.js';
 import { proxyResponder, type Responder, startForwarder } from './demo-forwarder.js';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
@@ -119,15 +119,12 @@ async function buildInNodeContainer({ docker, id }: NodeContainer, { progress }:
 }
 
 async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> {
-  const deadline = performance.now() + readyDeadlineMs;
-  while (pods.count < replicas) {
-    if (performance.now() > deadline && pods.count > 0) return;
-    if (performance.now() > deadline)
-      throw new Error(
-        `no pod became ready within a minute; see \`${clientLine(options, 'describe', 'pods', '-l', 'app=hello')}\``,
-      );
-    await pause(pollMs);
-  }
+  const wait = { deadlineMs: readyDeadlineMs, intervalMs: pollMs };
+  await waitFor(wait, () => pods.count >= replicas || new Pending()).catch(ignoreTimeout);
+  if (pods.count === 0)
+    throw new Error(
+      `no pod became ready within a minute; see \`${clientLine(options, 'describe', 'pods', '-l', 'app=hello')}\``,
+    );
 }
 
 function announce(url: string, pods: ReadyPods, options: DemoOptions & { readonly isInContainer: boolean }): void {

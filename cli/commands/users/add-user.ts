@@ -1,6 +1,6 @@
 /** `troupe user add`: writes a kubeconfig with a new client certificate. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
 import { followUpLine, displayPath } from '../../../server/process/command-line.js';
@@ -21,7 +21,7 @@ export interface AddOptions extends ConnectOptions {
 }
 
 /** A certificate issued in the same second as the user's removal counts as revoked, so issuing is retried. */
-const TRIES = 5;
+const REISSUE = { deadlineMs: 4_000, intervalMs: 1_000 };
 
 export async function addUser(name: string, options: AddOptions): Promise<void> {
   const file = options.out ?? `${name}.kubeconfig`;
@@ -54,14 +54,12 @@ async function acceptedCertificate(
   known: RegisteredUser | undefined,
 ): Promise<IssuedCertificate> {
   const refusedBeforeMs = Date.parse(known?.refusedBefore ?? '') || 0;
-  for (let i = 0; i < TRIES; i++) {
+  const timeoutMessage = (): string =>
+    `failed to issue a certificate: ${wanted.name} was just removed and the cluster's clocks are out of sync; try again in a minute`;
+  return waitFor({ ...REISSUE, timeoutMessage }, async () => {
     const issued = await issueCertificate(client, wanted);
-    if (issued.sinceMs >= refusedBeforeMs) return issued;
-    await pause(1000);
-  }
-  throw new Error(
-    `failed to issue a certificate: ${wanted.name} was just removed and the cluster's clocks are out of sync; try again in a minute`,
-  );
+    return issued.sinceMs >= refusedBeforeMs ? issued : new Pending();
+  });
 }
 
 function clusterOf({ config, server }: ClusterClient, given: string | undefined) {

@@ -3,7 +3,7 @@
  * administrator.
  */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { ForegroundClock, pollUntil } from '../../../runtime/process/clock.js';
+import { Pending, waitFor } from '../../../client/wait-for.js';
 import type { CertificateAndKey } from '../../../gateway/access/certificate.js';
 import { makeSigningRequest } from '../../../gateway/access/signing-request.js';
 import { BACKDATED_MS } from '../../../schemas/kinds/access/user-registry.js';
@@ -58,16 +58,13 @@ export async function issueCertificate(
 }
 
 async function waitForCertificate(client: ClusterClient, csrPath: string): Promise<string> {
-  const limits = { deadlineMs: SIGNED_WITHIN_MS, intervalMs: POLL_INTERVAL_MS };
-  const certificate = await pollUntil(new ForegroundClock(), limits, async () => {
+  const timeoutMessage = (): string =>
+    `the certificate was not signed within ${SIGNED_WITHIN_MS / 1000} s: check that a host is running, and see \`kubectl describe csr ${csrPath.slice(REQUESTS.length + 1)}\``;
+  return waitFor({ deadlineMs: SIGNED_WITHIN_MS, intervalMs: POLL_INTERVAL_MS, timeoutMessage }, async () => {
     const { status = {} } = await client.get<ApiObject>(csrPath);
     if (status.certificate) return Buffer.from(status.certificate, 'base64').toString();
     const failed = status.conditions?.find(({ type }: { type: string }) => type === 'Failed');
     if (failed) throw new Error(`the cluster failed to sign the certificate: ${failed.message}`);
-    return undefined;
+    return new Pending();
   });
-  if (certificate) return certificate;
-  throw new Error(
-    `the certificate was not signed within ${SIGNED_WITHIN_MS / 1000} s: check that a host is running, and see \`kubectl describe csr ${csrPath.slice(REQUESTS.length + 1)}\``,
-  );
 }

@@ -1,8 +1,9 @@
 /**
  * `troupe user remove`: revokes a user's certificates from the next request on, and removes the user's role bindings.
  */
+import { hasCode } from '../../../client/server-error.js';
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
-import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
 import { clusterTimeMs, readUsers, writeUser } from './user-records.js';
 import { userCommand } from './user-command.js';
@@ -47,7 +48,7 @@ const isOf = (name: string) => (subject: Subject) => subject.kind === 'User' && 
 async function removeBindings(client: ClusterClient, name: string): Promise<string[]> {
   const lines: string[] = [];
   for (const resource of ['rolebindings', 'clusterrolebindings']) {
-    const { items } = await client.get<{ items: readonly Binding[] }>(`${RBAC}/${resource}`);
+    const items = await client.list<Binding>(`${RBAC}/${resource}`);
     for (const binding of items.filter(({ subjects = [] }) => subjects.some(isOf(name)))) {
       const { namespace, name: title } = binding.metadata;
       const bindingPath = `${RBAC}/${namespace ? `namespaces/${namespace}/` : ''}${resource}/${title}`;
@@ -66,17 +67,15 @@ async function unbind(client: ClusterClient, bindingPath: string, name: string):
       const { metadata, subjects = [] } = await client.get<Binding>(bindingPath);
       const { uid, resourceVersion } = metadata;
       const others = subjects.filter((subject) => !isOf(name)(subject));
-      if (others.length === 0)
-        await client.json('DELETE', bindingPath, { body: { preconditions: { uid, resourceVersion } } });
+      if (others.length === 0) await client.remove(bindingPath, { preconditions: { uid, resourceVersion } });
       else {
         const body = { metadata: { resourceVersion }, subjects: others };
         await client.json('PATCH', bindingPath, { body, contentType: 'application/merge-patch+json' });
       }
       return others.length === 0;
     } catch (error) {
-      const code = error instanceof ServerError ? error.status.code : undefined;
-      if (code === 404) return true;
-      if (code !== 409 || i === TRIES) throw error;
+      if (hasCode(error, 404)) return true;
+      if (!hasCode(error, 409) || i === TRIES) throw error;
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Reads and writes the ConfigMap in which `troupe user` records users and revoked certificates. */
+import { hasCode } from '../../../client/server-error.js';
 import {
   CERTIFICATE_LIFETIME_MAX_MS,
   isRevocationExpired,
@@ -8,15 +9,13 @@ import {
   type RegisteredUser,
   registeredUserKey,
 } from '../../../schemas/kinds/access/user-registry.js';
-import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { ClusterClient } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
 
 const MAPS = `/api/v1/namespaces/${USER_REGISTRY.namespace}/configmaps`;
 const MAP = `${MAPS}/${USER_REGISTRY.name}`;
 const description =
   'Users with client certificates, and the revocation times of removed users. Managed by `troupe user`.';
-
-const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
 /** Returns the cluster's time, to the second. Revocation times are compared on the cluster, so its clock counts. */
 export async function clusterTimeMs(client: ClusterClient): Promise<number> {
@@ -26,12 +25,8 @@ export async function clusterTimeMs(client: ClusterClient): Promise<number> {
 }
 
 export async function readUsers(client: ClusterClient): Promise<ReadonlyMap<string, RegisteredUser>> {
-  try {
-    return readRegisteredUsers(await client.get<ApiObject>(MAP));
-  } catch (error) {
-    if (isCode(error, 404)) return new Map();
-    throw error;
-  }
+  const registry = await client.find<ApiObject>(MAP);
+  return registry ? readRegisteredUsers(registry) : new Map();
 }
 
 /**
@@ -52,11 +47,11 @@ export async function writeUser(client: ClusterClient, user: RegisteredUser, now
   try {
     await patch();
   } catch (error) {
-    if (!isCode(error, 404)) throw error;
+    if (!hasCode(error, 404)) throw error;
     const metadata = { name: USER_REGISTRY.name, annotations: { 'kubernetes.io/description': description } };
     const first = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [key]: data[key] } };
     await client.json('POST', MAPS, { body: first }).catch((createError: unknown) => {
-      if (!isCode(createError, 409)) throw createError; // Another writer created it first.
+      if (!hasCode(createError, 409)) throw createError; // Another writer created it first.
       return patch();
     });
   }
