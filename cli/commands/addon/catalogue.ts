@@ -15,8 +15,15 @@ export interface Addon {
   readonly namespace: string;
   /** Troupe's defaults, which `--values` overrides. */
   readonly values: object;
-  /** The objects that stop working without the add-on, by the API path of their list. */
-  readonly dependents: Readonly<Record<string, (object: ApiObject) => boolean>>;
+  readonly dependents: readonly Dependents[];
+}
+
+/** The objects of one kind that stop working without an add-on. */
+interface Dependents {
+  readonly kind: string;
+  readonly path: string;
+  /** By default, all of them do. */
+  readonly select?: (object: ApiObject) => boolean;
 }
 
 const usesNfsDriver = ({ spec }: ApiObject): boolean =>
@@ -33,7 +40,7 @@ export const catalogue: readonly Addon[] = [
     namespace: 'cert-manager',
     // The startup check would pull another image to wait for the webhook, as `applyIssuer` does.
     values: { crds: { enabled: true, keep: true }, startupapicheck: { enabled: false } },
-    dependents: { '/apis/cert-manager.io/v1/certificates': () => true },
+    dependents: [{ kind: 'Certificate', path: '/apis/cert-manager.io/v1/certificates' }],
   },
   {
     name: 'csi-driver-nfs',
@@ -45,7 +52,7 @@ export const catalogue: readonly Addon[] = [
     digest: 'sha256:3b923d981776f37b19808a3ad790d88517ff437ffce6fa1b97e3a10bb5f771a6',
     namespace: 'kube-system',
     values: {},
-    dependents: { '/api/v1/persistentvolumes': usesNfsDriver },
+    dependents: [{ kind: 'PersistentVolume', path: '/api/v1/persistentvolumes', select: usesNfsDriver }],
   },
   {
     name: 'keda',
@@ -58,7 +65,10 @@ export const catalogue: readonly Addon[] = [
     namespace: 'keda',
     // The CRDs are templates, so an uninstallation would delete them together with the users' objects.
     values: { crds: { additionalAnnotations: { 'helm.sh/resource-policy': 'keep' } } },
-    dependents: { '/apis/keda.sh/v1alpha1/scaledobjects': () => true, '/apis/keda.sh/v1alpha1/scaledjobs': () => true },
+    dependents: [
+      { kind: 'ScaledObject', path: '/apis/keda.sh/v1alpha1/scaledobjects' },
+      { kind: 'ScaledJob', path: '/apis/keda.sh/v1alpha1/scaledjobs' },
+    ],
   },
 ];
 

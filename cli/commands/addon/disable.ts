@@ -1,5 +1,6 @@
 /** `troupe addon disable`. Deleting the HelmChart uninstalls the release; its account is deleted afterwards. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import { ignoring } from '../../../client/server-error.js';
 import type { ApiObject } from '../../../client/session.js';
 import { withClient } from '../../../client/with-client.js';
 import { isAddon, stateOf } from './addon-chart.js';
@@ -37,12 +38,12 @@ async function deleteOwn(client: ClusterClient, where: string): Promise<void> {
 }
 
 async function assertUnused(client: ClusterClient, { name, dependents }: Addon): Promise<void> {
-  for (const [where, isDependent] of Object.entries(dependents)) {
-    const list = await client.find<{ kind: string; items: readonly ApiObject[] }>(where);
-    const [first, ...others] = list?.items.filter(isDependent) ?? [];
-    if (!list || !first) continue;
+  for (const { kind, path, select = () => true } of dependents) {
+    const objects = await client.list<ApiObject>(path).catch(ignoring(404));
+    const [first, ...others] = objects?.filter(select) ?? [];
+    if (!first) continue;
     const shown = [first.metadata.namespace, first.metadata.name].filter(Boolean).join('/');
-    const users = `${list.kind.replace(/List$/, '')} ${shown}${others.length > 0 ? ` and ${others.length} more` : ''}`;
+    const users = `${kind} ${shown}${others.length > 0 ? ` and ${others.length} more` : ''}`;
     throw new Error(`cannot disable ${name}: it is used by ${users}; delete what uses it, or add --force`);
   }
 }

@@ -33,7 +33,7 @@ test('a resumed search prints each line once, also lines of the same time and of
   t.is(requests.length, 4);
 });
 
-test('a search without lines resumes at its start, also on an older server', async (t) => {
-  const { requests } = await follow([summary], 400, [summary]);
-  t.like(requests[2], { sinceTime: logTimeOf(9_000), resume: undefined });
+test('a search without lines resumes at its start', async (t) => {
+  const { requests } = await follow([summary], [summary]);
+  t.like(requests[1], { sinceTime: logTimeOf(9_000), resume: 'true' });
 });

@@ -10,6 +10,7 @@ import {
 import { NETWORK_CONDITION, toNetworkCondition } from '../../../../../networking/services/node-network-condition.js';
 import { findInNode } from '../../../../../features/problems/finder/cluster-findings.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { stubClient } from '../../../../harness/stage/stub-client.js';
 
 const passed: DataPathReport = { time: '', checks: [{ target: 'pod', address: '10.200.0.9:8080', outcome: 'passed' }] };
 const failed: DataPathReport = {
@@ -38,13 +39,13 @@ test('every real node gets a finding, and only a failed test is bad', async (t) 
     aNode('plain', [ready, unrouted]),
     aNode('simulated', [ready]),
   ];
-  async function get<T>(where: string): Promise<T> {
+  const client = stubClient((_method, where) => {
     const answer = where === '/api/v1/nodes' ? { items } : answers[where.split('/')[4]!];
     if (!answer) throw new ServerError({ code: 403 });
-    return answer as T;
-  }
+    return answer;
+  });
   t.deepEqual(
-    (await dataPathFindings({ get })).map(({ verdict, says }) => `${verdict} ${says}`),
+    (await dataPathFindings(client)).map(({ verdict, says }) => `${verdict} ${says}`),
     [
       'ok on a, b, a test pod reached another pod',
       'bad on c, a test pod cannot reach DNS (10.96.0.10:53, refused): a rule',

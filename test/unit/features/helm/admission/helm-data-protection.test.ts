@@ -5,6 +5,7 @@ import { mayDeleteMemberClaims } from '../../../../../schemas/federation/claim-r
 import { FEDERATED_LABEL } from '../../../../../schemas/federation/federated-namespace.js';
 import { PLACEMENT_TYPE } from '../../../../../schemas/federation/placement.js';
 import { FILE_ANNOTATION } from '../../../../../schemas/manifests/manifest-file.js';
+import { stubClient } from '../../../../harness/stage/stub-client.js';
 
 interface Case {
   readonly label: string;
@@ -52,7 +53,7 @@ test('the manifests directory keeps the same StatefulSets', async (t) => {
       return { items: path.endsWith('/placements') ? [{ spec: { overrides: one.overrides } }] : [] };
     };
     const reports: string[] = [];
-    const client = { get, json: (_: string, path: string) => get(path) };
+    const client = stubClient((_method, path) => get(path));
     const entry = { apiVersion: 'apps/v1', group: 'apps', kind: 'StatefulSet', namespace: 'shop', name: 'db' };
     await pruneObjects({ client, types, report: (text: string) => reports.push(text) } as never, 'db.yaml', [entry]);
     t.regex(reports.join(), one.isKept ? /kept StatefulSet/ : /pruned StatefulSet/);
