@@ -4,14 +4,15 @@ import { StatusError } from '../schemas/errors.js';
 import type { KubeObject } from '../schemas/meta/object.js';
 import { assertSelfContained } from './kubeconfig/assert-self-contained.js';
 import { chooseServer } from './kubeconfig/choose-server.js';
-import { kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
+import { hasCredentials } from './kubeconfig/credential-source.js';
+import { isPlainHttp, kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
 import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
 import { isNamedKubeconfig, requireKubeconfig } from './kubeconfig-files.js';
-import { listInPages } from './list-in-pages.js';
+import { listInPages, listWithVersion, type VersionedList } from './list-in-pages.js';
 import { startCommand } from './start-command.js';
 import { ConnectionError } from './transport/api-connections.js';
 import { ApiRequests, type HttpCall, type RequestSettings } from './transport/api-requests.js';
-import { PAGE_ITEMS } from './transport/read-pages.js';
+import { PAGE_ITEMS, type ReadPage } from './transport/read-pages.js';
 import { printWarning } from './warnings.js';
 import { ignoring, ServerError, type Status } from './server-error.js';
 
@@ -80,7 +81,10 @@ export class ClusterClient {
       : { ...loaded, cluster: await chooseServer(loaded.cluster, environment) };
     const endpoint = kubeconfigEndpoint(config, environment);
     await endpoint();
-    return new ClusterClient(config, new ApiRequests(endpoint, 'troupe-k', { onWarning: printWarning, ...settings }));
+    const requestSettings = { onWarning: printWarning, ...settings };
+    if (isPlainHttp(config.cluster) && hasCredentials(config.user))
+      requestSettings.onWarning?.(`no credentials are sent to ${serverOf(config.cluster)}: use an https:// server`);
+    return new ClusterClient(config, new ApiRequests(endpoint, 'troupe-k', requestSettings));
   }
 
   get server(): string {
@@ -113,10 +117,12 @@ export class ClusterClient {
 
   /** Like `list`, but holds only one page at a time. */
   listEach<T = KubeObject>(where: string, query?: Call['query'], call: ListCall = {}): AsyncGenerator<T> {
-    const { pageItems = PAGE_ITEMS, ...rest } = call;
-    return listInPages<T>((token) =>
-      this.json('GET', where, { ...rest, query: { ...query, limit: String(pageItems), continue: token } }),
-    );
+    return listInPages(pageReader<T>(this, where, query, call));
+  }
+
+  /** Like `list`, with a version from which a watch can start. */
+  listWithVersion<T = KubeObject>(where: string, query?: Call['query']): Promise<VersionedList<T>> {
+    return listWithVersion(pageReader<T>(this, where, query));
   }
 
   /**
@@ -140,6 +146,12 @@ export class ClusterClient {
   close(): void {
     this.requests.close();
   }
+}
+
+function pageReader<T>(client: ClusterClient, where: string, query: Call['query'], call: ListCall = {}): ReadPage<T> {
+  const { pageItems = PAGE_ITEMS, ...rest } = call;
+  return (token) =>
+    client.json('GET', where, { ...rest, query: { ...query, limit: String(pageItems), continue: token } });
 }
 
 export function queryText(query: Call['query'] = {}): string {

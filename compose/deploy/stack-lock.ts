@@ -2,10 +2,12 @@
  * Lets one command at a time change a stack, with a Lease. A waiting command measures the Lease's age with its own
  * clock, so the clocks of different machines need not agree.
  */
+import { hasCode, ignoring, type ServerError } from '../../client/server-error.js';
+import { Pending, waitFor } from '../../client/wait-for.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
 import { uniqueName } from '../../schemas/stacks/object-names.js';
-import { hasCode, ignoring, StackApi } from './stack-api.js';
+import { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 
@@ -49,7 +51,10 @@ export class StackLock {
     api.beforeWrite = () => this.#confirm();
   }
 
-  /** Waits for other commands. Returns false if the namespace does not exist or is being deleted. Idempotent. */
+  /**
+   * Waits for other commands. Returns false if the namespace does not exist or is being deleted. Throws one line if the
+   * user may not take the Lease. Idempotent.
+   */
   async acquire(): Promise<boolean> {
     try {
       if (!this.#lease) await this.#take();
@@ -57,9 +62,7 @@ export class StackLock {
     } catch (error) {
       if (!hasCode(error, 403, 404)) throw error;
       if (error.status.code === 404 || error.message.includes('being terminated')) return false;
-      // Earlier releases needed no Leases, and their accounts must keep working.
-      this.options.reporter.warn(`another command could change the stack at the same time: ${error.status.message}`);
-      return true;
+      throw this.#explainRefusal(error);
     }
   }
 
@@ -74,11 +77,19 @@ export class StackLock {
     await this.#api.client.json('DELETE', this.#api.pathOf('Lease', name), call).catch(() => undefined);
   }
 
+  #explainRefusal({ status, message }: ServerError): Error {
+    const needs = `get, create, update and delete leases.coordination.k8s.io in namespace ${this.#api.namespace}`;
+    return new Error(
+      `cannot lock stack ${this.stack}: ${status.message ?? message}. You must be able to ${needs}, as with the role edit`,
+    );
+  }
+
   async #take(): Promise<void> {
     const { clock, holder, reporter, timeoutMs } = this.options;
-    const deadlineMs = clock.monotonic() + timeoutMs;
+    const timeoutMessage = (other: string): string =>
+      `${other} is still changing stack ${this.stack}: try again when it has ended`;
     let seen: { readonly version: string; readonly atMs: number } | undefined;
-    for (;;) {
+    await waitFor({ deadlineMs: timeoutMs, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
       const askedMs = clock.monotonic();
       const lease = await this.#api.find('Lease', lockName(this.stack));
       // During an outage, the holder cannot renew either, and repeats its writes afterwards.
@@ -90,12 +101,8 @@ export class StackLock {
       }
       const isFree = !lease || other === holder || clock.monotonic() >= seen!.atMs + LEASE_MS;
       if (isFree && (await this.#write(lease))) return this.#keep();
-      if (clock.monotonic() >= deadlineMs)
-        throw new Error(
-          `${other ?? 'another command'} is still changing stack ${this.stack}: try again when it has ended`,
-        );
-      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
-    }
+      return new Pending(other ?? 'another command');
+    });
   }
 
   /** Returns false if the Lease is not `before` anymore. */

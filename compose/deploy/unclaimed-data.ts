@@ -1,5 +1,6 @@
 /** Finds the data that deployed services have in VOLUME paths without a claim, and has their nodes move it into claims. */
-import { setTimeout as pause } from 'node:timers/promises';
+import { hasCode, ignoring } from '../../client/server-error.js';
+import { Pending, type Wait, waitFor } from '../../client/wait-for.js';
 import { builtInStorageClass } from '../../schemas/kinds/storage/directory-volumes.js';
 import { SELECTED_NODE } from '../../schemas/kinds/storage/volume-annotations.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
@@ -10,7 +11,7 @@ import { KEEPS_VOLUMES_FEATURE, replicaMountsOf } from '../../schemas/stacks/und
 import type { Manifest } from '../convert/conversion.js';
 import { claimSpecOf } from '../convert/claim-spec.js';
 import type { ImageVolumes } from './image-volumes.js';
-import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
+import { CLAIM, type StackApi } from './stack-api.js';
 import { serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 import { DELETED_VOLUMES_PATH, type DeletedVolumeList } from '../../schemas/messages/deleted-volumes.js';
@@ -62,11 +63,12 @@ export async function findUnclaimedData(
   return (await Promise.all(found)).flat();
 }
 
+/** An outdated worker keeps running its pods, but may not declare the feature. It deletes such data with the pod. */
 async function findObstacle(api: StackApi, nodeName: string): Promise<string | undefined> {
   try {
     const node = await api.find('Node', nodeName);
-    const isOlder = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
-    return isOlder ? `node ${nodeName} runs an older Troupe: upgrade the node first` : undefined;
+    const losesVolumes = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
+    return losesVolumes ? `node ${nodeName} does not keep volumes without a claim: upgrade the node first` : undefined;
   } catch (error) {
     if (!hasCode(error, 403)) throw error;
   }
@@ -74,7 +76,7 @@ async function findObstacle(api: StackApi, nodeName: string): Promise<string | u
   const query = { namespace: api.namespace, node: nodeName };
   const list = await api.request<DeletedVolumeList>('GET', DELETED_VOLUMES_PATH, { query }).catch(ignoring(403, 404));
   if (list?.failures.length === 0) return undefined;
-  return `node ${nodeName} is unreachable or runs an older Troupe: ask an administrator to check it`;
+  return `node ${nodeName} is unreachable or does not keep volumes without a claim: ask an administrator to check it`;
 }
 
 /** Only a built-in volume can take over a directory, whichever class is the default. */
@@ -93,13 +95,14 @@ export async function claimData(api: StackApi, data: readonly UnclaimedData[], d
     claims.map(async (claim) => {
       const { name } = claim.metadata;
       if (!(await api.find(CLAIM, name))) await api.apply(claim);
-      while (pods.length > 0 && (await api.find(CLAIM, name))?.['status']?.phase !== 'Bound') {
-        if (performance.now() > deadlineMs)
-          throw new Error(
-            `cannot move the data of service ${service} into a volume, so no service was changed: see \`kubectl describe pvc -n ${api.namespace} ${name}\``,
-          );
-        await pause(POLL_MS);
-      }
+      if (pods.length === 0) return;
+      const wait: Wait = {
+        deadlineMs: deadlineMs - performance.now(),
+        intervalMs: POLL_MS,
+        timeoutMessage: () =>
+          `cannot move the data of service ${service} into a volume, so no service was changed: see \`kubectl describe pvc -n ${api.namespace} ${name}\``,
+      };
+      await waitFor(wait, async () => (await api.find(CLAIM, name))?.['status']?.phase === 'Bound' || new Pending());
     }),
   );
   await Promise.all(moves);

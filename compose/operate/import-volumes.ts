@@ -3,6 +3,7 @@
  * names of node-agent/volumes/fill-volume.ts, so a node discards or finishes one that was interrupted.
  */
 import { randomUUID } from 'node:crypto';
+import { ignoring } from '../../client/server-error.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
@@ -11,7 +12,7 @@ import type { Manifest } from '../convert/conversion.js';
 import { isDistributed } from '../deploy/claim-support.js';
 import type { DeployPorts } from '../deploy/deploy-stack.js';
 import { mountedIds, type Plan } from '../deploy/plan.js';
-import { CLAIM, ignoring, type StackApi } from '../deploy/stack-api.js';
+import { CLAIM, type StackApi } from '../deploy/stack-api.js';
 import { idOf } from '../deploy/stack-objects.js';
 import { templateOf } from '../deploy/stamp-workloads.js';
 import type { Project } from '../project.js';
@@ -75,7 +76,7 @@ export async function prepareVolumes(
     const left = await keepThoseInDocker(open.filter(({ live }) => !live)).catch(() => []);
     const textOf = ({ source, usage }: NamedVolume) =>
       `the stack's new volume lacks the data of Docker's volume ${source}${usage ? ` (${usage})` : ''}: \`up --import-volumes\` copies it, until a service has written to the new one`;
-    return resolveDoubts(left.map((volume) => ({ text: textOf(volume), needsConsent: false })));
+    return resolveDoubts(left.map((volume) => ({ text: textOf(volume) })));
   }
   const missing = open.filter((volume) => !chosen.includes(volume)).map(({ source }) => source);
   if (missing.length === all.length)
@@ -103,7 +104,7 @@ async function anonymousVolumesOf(
     ({ service, source, path }) =>
       `service ${service} starts without Compose's data of ${path}: to import it, mount a volume with \`name: ${source}\` there`,
   );
-  await resolveDoubts(texts.map((text) => ({ text, needsConsent: false })));
+  await resolveDoubts(texts.map((text) => ({ text })));
   return paired;
 }
 
