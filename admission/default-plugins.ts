@@ -21,7 +21,6 @@ import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
 import { claimDeletionCause } from './plugins/claim-deletion-cause.js';
 import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
-import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { limitRanger } from './plugins/limit-ranger.js';
@@ -119,7 +118,6 @@ export function defaultPlugins(
     podTopologyLabels(lookup),
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
-    olderAgentCheck(lookup),
     ...sparePods,
     imageRequests,
     deviceAdminAccess(lookup),

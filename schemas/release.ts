@@ -43,8 +43,6 @@ export const NAMESPACE_FORMAT = 4;
 
 export const DEFAULT_FORMAT = 1;
 
-/** There can be many worker nodes, so they may skip a few upgrades. */
-const AGENT_BEHIND_MAX = 3;
 /** The agent of the first upgraded control-plane node may be served by a host that is not upgraded yet. */
 const AGENT_AHEAD_MAX = 1;
 
@@ -61,11 +59,10 @@ export function findFormatMismatch(format: number, own: Release = release): stri
 }
 
 /**
- * Explains why a host rejects an agent whose newest format is `format`, or returns undefined if they are compatible.
+ * Explains why a host rejects an agent whose newest format is `format`, or returns undefined. No agent is rejected for
+ * its age: an outdated one keeps its pods until it is upgraded.
  */
-export function findAgentVersionSkew(format = DEFAULT_FORMAT, host: Release = release): string | undefined {
-  const both = `its node agent supports format ${format}, but the hosts (Troupe ${host.version}) support format ${host.format}`;
-  if (format > host.format + AGENT_AHEAD_MAX) return `${both}: upgrade the control-plane nodes first`;
-  if (format < host.format - AGENT_BEHIND_MAX) return `${both}: upgrade this machine`;
-  return undefined;
+export function findAgentVersionSkew(format: number, host: Release = release): string | undefined {
+  if (format <= host.format + AGENT_AHEAD_MAX) return undefined;
+  return `its node agent supports format ${format}, but the hosts (Troupe ${host.version}) support format ${host.format}: upgrade the control-plane nodes first`;
 }

@@ -2,7 +2,7 @@
 import { AskTimeoutError, NoResponderError } from '../../bus/bus.js';
 import { nodeAskSubject } from '../../bus/subjects.js';
 import type { ActorContext, RemoteActor, RemoteStatus } from '../../runtime/actor/actor.js';
-import { BadRequestError, ServiceUnavailableError, StatusError, TimeoutError } from '../../schemas/errors.js';
+import { ServiceUnavailableError, StatusError, TimeoutError } from '../../schemas/errors.js';
 import { AGENT_ERROR_LENGTH_MAX, AGENT_KILL_MS, type AgentRestarts } from '../../schemas/messages/agent-actor.js';
 import { validateAgentRestarts } from '../../schemas/messages/node-link-check.js';
 import type { NodeAskProtocol } from '../../schemas/messages/node-link.js';
@@ -11,7 +11,7 @@ import type { NodeAskProtocol } from '../../schemas/messages/node-link.js';
 const SILENT_INTERVALS = 3;
 
 export class LinkedAgent implements RemoteActor {
-  /** Undefined for an agent of an earlier release. */
+  /** Undefined until the agent is heard from. */
   #restarts: AgentRestarts | undefined;
   #heardMs: number | undefined;
   /** A request has gone unanswered since the agent was last heard from. */
@@ -25,7 +25,7 @@ export class LinkedAgent implements RemoteActor {
   ) {}
 
   /** Call it for each registration and heartbeat of the Node's holder. */
-  record(restarts: AgentRestarts | undefined): void {
+  record(restarts: AgentRestarts): void {
     this.#restarts = restarts;
     this.#heardMs = this.self.clock.monotonic();
     this.#isUnreachable = false;
@@ -37,7 +37,6 @@ export class LinkedAgent implements RemoteActor {
     const { restarts = 0, lastError } = this.#restarts ?? {};
     const downCause = this.#findDownCause();
     if (downCause) return { restarts, lastError: downCause, isDown: true };
-    if (!this.#restarts) return { restarts, lastError, isDown: false, isUnkillable: true };
     return { restarts, lastError, isDown: this.#onRestarted !== undefined };
   }
 
@@ -69,8 +68,6 @@ export class LinkedAgent implements RemoteActor {
   }
 
   #toRefusal(error: Error): StatusError {
-    if (error instanceof BadRequestError)
-      return new StatusError(409, 'Conflict', 'the node runs an earlier release, whose agent is no actor; upgrade it');
     if (error instanceof StatusError)
       return new StatusError(409, 'Conflict', error.message.slice(0, AGENT_ERROR_LENGTH_MAX));
     this.#isUnreachable = true;

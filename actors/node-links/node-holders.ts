@@ -23,7 +23,7 @@ const ORIGINAL_WAITS_MS = 20_000;
 interface Candidate {
   readonly node: Node;
   readonly incarnation: string;
-  readonly claim?: IdentityClaim | undefined;
+  readonly claim: IdentityClaim;
 }
 
 export class NodeHolders {
@@ -45,26 +45,25 @@ export class NodeHolders {
   /** Makes the candidate the holder. Throws a StatusError with the reason DuplicateMachine if another machine is. */
   async admit(candidate: Candidate): Promise<void> {
     const before = this.#holder;
-    if (before !== candidate.incarnation || candidate.claim?.standing !== 'holding') {
+    if (before !== candidate.incarnation || candidate.claim.standing !== 'holding') {
       const holderAddress = (await this.#findOlderHolder(candidate)) ?? (await this.#findAbsentHolder(candidate));
       if (holderAddress !== undefined) return this.#refuse(candidate, holderAddress);
       // Another agent was admitted meanwhile, and has to be asked.
       if (this.#holder !== before && this.#holder !== candidate.incarnation) throw this.#mustRegister();
     }
     if (before !== candidate.incarnation) this.#displaced = before;
-    // An agent of an earlier release cannot give a Node up, so it takes part in no contest.
-    this.#holder = candidate.claim && candidate.incarnation;
+    this.#holder = candidate.incarnation;
     this.#heardMs = this.self.clock.monotonic();
   }
 
   /** Whether this agent may continue its session without registering. */
-  mayResume(incarnation: string | undefined): boolean {
-    return incarnation === undefined || incarnation === (this.#holder ??= incarnation);
+  mayResume(incarnation: string): boolean {
+    return incarnation === (this.#holder ??= incarnation);
   }
 
   /** Throws if a second agent takes itself for the holder. It then registers, which decides between the two. */
-  checkHeartbeat({ incarnation, isHolder }: Heartbeat): void {
-    if (isHolder && !this.mayResume(incarnation)) throw this.#mustRegister();
+  checkHeartbeat({ incarnation }: Heartbeat): void {
+    if (!this.mayResume(incarnation)) throw this.#mustRegister();
     this.#heardMs = this.self.clock.monotonic();
   }
 
@@ -80,9 +79,9 @@ export class NodeHolders {
   }
 
   /** Returns the address of another agent that answers, unless the candidate has held the Node for longer. */
-  async #findOlderHolder({ node, incarnation, claim }: Candidate): Promise<string | undefined> {
+  async #findOlderHolder({ incarnation, claim }: Candidate): Promise<string | undefined> {
     const { bus, clock, name } = this.self;
-    const isHolding = claim?.standing === 'holding';
+    const isHolding = claim.standing === 'holding';
     const budgetMs = isHolding ? CONTEST_REPLY_MS : HOLDER_REPLY_MS;
     // Without a known rival, a holder that registers with a new link would wait for the whole budget.
     if (isHolding && this.#holder === undefined) return undefined;
@@ -91,10 +90,8 @@ export class NodeHolders {
     const holders = replies.flatMap((reply) =>
       reply.kind === 'answer' && isValidAnswer(reply.answer) ? reply.answer : [],
     );
-    const older = holders.find((holder) => holder.incarnation !== incarnation && holder.heldMs >= (claim?.heldMs ?? 0));
+    const older = holders.find((holder) => holder.incarnation !== incarnation && holder.heldMs >= (claim.heldMs ?? 0));
     if (!older) return undefined;
-    // An agent of an earlier release would ignore a refusal and keep its pods. It is only kept from moving the Node.
-    if (!claim && (internalAddressOf(node) ?? older.address) === older.address) return undefined;
     this.#holder = older.incarnation;
     this.#heardMs = clock.monotonic();
     return isIP(older.address) ? older.address : UNKNOWN_ADDRESS;
@@ -102,7 +99,7 @@ export class NodeHolders {
 
   /** Returns the Node's address if the candidate was refused before, and must wait longer for the holder's return. */
   async #findAbsentHolder({ node, claim }: Candidate): Promise<string | undefined> {
-    if (claim?.standing !== 'refused' && claim?.standing !== 'stopping') return undefined;
+    if (claim.standing !== 'refused' && claim.standing !== 'stopping') return undefined;
     const stored = (await this.caches.of('nodes')).get(this.self.name)?.object as Node | undefined;
     const current = stored && internalAddressOf(stored);
     const hasHadNode = [current, stored?.metadata.annotations?.[PREVIOUS_ADDRESS_ANNOTATION]].includes(

@@ -19,14 +19,13 @@ import {
   type HeartbeatReply,
   type NodeLinkProtocol,
   type ReportOutcome,
-  WITHHELD_PODS_FEATURE,
 } from '../../schemas/messages/node-link.js';
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
 import { subtractPods } from '../../schemas/messages/pod-difference.js';
 import { digestOfPods } from '../../schemas/messages/session-digests.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
-import { findAgentVersionSkew } from '../../schemas/release.js';
+import { findAgentVersionSkew, release } from '../../schemas/release.js';
 import { aboutObject } from './agent-bounds.js';
 import { recordAgentEvent } from './agent-events.js';
 import type { SharedFeeds } from './feeds/shared-feeds.js';
@@ -39,6 +38,7 @@ import { NodeHolders } from './node-holders.js';
 import { withOwnConditions, withOwnReports } from './node-merge.js';
 import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
+import { isAnonymousResume, withOmittedFields } from './outdated-agent.js';
 import { PodFeed } from './pod-feed.js';
 import type { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodReads, type PodReadsDependencies } from './pod-reads.js';
@@ -51,7 +51,6 @@ import type { InTurn, RegistrationAdmission } from './registration-admission.js'
 import { ReportOrder } from './report-order.js';
 import { VolumeObjects } from './volume-objects.js';
 import { parseTime } from '../../schemas/meta/time.js';
-import { HEALING_FEATURE } from '../../schemas/kinds/pod/spares.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLinkDependencies {
   readonly heartbeats: Heartbeats;
@@ -98,14 +97,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#holders = new NodeHolders(self, deps.caches);
     this.#labels = new ProtectedLabels(self, deps);
-    this.#pods = new PodFeed(
-      self,
-      deps.pods,
-      deps.configs,
-      order,
-      () => this.#node.declares(WITHHELD_PODS_FEATURE),
-      () => this.#node.declares(HEALING_FEATURE),
-    );
+    this.#pods = new PodFeed(self, deps.pods, deps.configs, order, this.#node);
     this.#reports = new PodReports(self, deps.pods, order, deps.caches);
     this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
     this.#reads = new PodReads(self, deps, this.#pods.config, this.#volumes);
@@ -121,9 +113,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
       const method = parseUpMethod(ask.method);
       if (!method) throw new BadRequestError(`a node agent may not call ${ask.method}`);
+      if (isAnonymousResume(method, ask.message)) return {};
+      const message = withOmittedFields(method, ask.message);
       const handler = this[method] as (message: unknown, budgetMs: number) => Promise<unknown>;
       const isKnownGood = inProcessAgent in ask && frequent.has(method);
-      return handler.call(this, isKnownGood ? ask.message : validateUpMessage(method, ask.message), ask.budgetMs);
+      return handler.call(this, isKnownGood ? message : validateUpMessage(method, message), ask.budgetMs);
     });
     void this.#syncIfBehind();
   }
@@ -191,7 +185,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
       await cache.fresh();
       const desired = await inTurn(() => this.#pods.snapshot(cache));
       this.remote.record(message.actor);
-      return { desired, ...settings };
+      return { desired, version: release.version, ...settings };
     });
   }
 
@@ -213,7 +207,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   /** A node that has to wait counts as alive, so that its pods are not evicted meanwhile. */
-  #admit<T>(format: number | undefined, budgetMs: number, work: (inTurn: InTurn) => Promise<T>): Promise<T> {
+  #admit<T>(format: number, budgetMs: number, work: (inTurn: InTurn) => Promise<T>): Promise<T> {
     const { name } = this.self;
     const problem = findAgentVersionSkew(format);
     if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);

@@ -3,7 +3,9 @@ import type { ActorContext } from '../../runtime/actor/actor.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { NotFoundError, StatusError } from '../../schemas/errors.js';
-import type { Node } from '../../schemas/meta/object.js';
+import { isOutdatedNode } from '../../schemas/kinds/core/outdated-node.js';
+import { HEALING_FEATURE, isSpare } from '../../schemas/kinds/pod/spares.js';
+import type { Node, Pod } from '../../schemas/meta/object.js';
 import { leaseRenewMs, renewLease } from './node-lease.js';
 import {
   needsStatusRefresh,
@@ -12,6 +14,7 @@ import {
   withHeartbeatTime,
   withRecentHeartbeatTimes,
 } from './node-merge.js';
+import { isHeldBack, isMarkCurrent, understandsWithheldPods, withOutdatedMark } from './outdated-agent.js';
 import type { NodeSites } from './sites/node-sites.js';
 
 /** `troupe machines remove` deletes the Node too, and its agent's credentials must stop working first. */
@@ -55,10 +58,24 @@ export class NodeObject {
     return Boolean((cache.get(this.self.name)?.object as Node | undefined)?.status?.nodeInfo?.kubeletVersion);
   }
 
+  /** Whether the agent may be given this pod. An agent that cannot heal would start a spare at once. */
+  takes(pod: Pod): boolean {
+    const status = this.#currentStatus();
+    if (isSpare(pod.metadata) && !status?.declaredFeatures?.includes(HEALING_FEATURE)) return false;
+    return !isOutdatedNode(status) || !isHeldBack(pod, this.#storedStatus());
+  }
+
+  get understandsWithheldPods(): boolean {
+    return understandsWithheldPods(this.#currentStatus());
+  }
+
   /** Uses the stored Node until the agent has sent its status to this link. */
-  declares(feature: string): boolean {
-    const stored = () => this.caches.loaded('nodes')?.get(this.self.name)?.object as Node | undefined;
-    return (this.#status ?? stored()?.status)?.declaredFeatures?.includes(feature) ?? false;
+  #currentStatus(): Node['status'] {
+    return this.#status ?? this.#storedStatus();
+  }
+
+  #storedStatus(): Node['status'] {
+    return (this.caches.loaded('nodes')?.get(this.self.name)?.object as Node | undefined)?.status;
   }
 
   /** Like a heartbeat without a status, but it checks the Node again, because the last check may have failed. */
@@ -83,7 +100,7 @@ export class NodeObject {
     const isOld = clock.monotonic() - this.#statusMs >= STATUS_RENEWAL_MS;
     const node = await this.#cached(status !== undefined || isLeaseDue || isOld);
     if (!node) return false;
-    const isInDoubt = needsStatusRefresh(node);
+    const isInDoubt = needsStatusRefresh(node) || !isMarkCurrent(node.status);
     if (status) await this.#commitStatus(node, status);
     else if (isOld && this.#status) await this.#commitStatus(node, withHeartbeatTime(this.#status, clock.now()));
     else if (isInDoubt && this.#status) await this.#commitStatus(node, this.#status);
@@ -124,8 +141,9 @@ export class NodeObject {
 
   async #commitStatus(node: Node, status: Node['status']): Promise<void> {
     this.#status = status;
-    await this.self.client.updateStatus<Node>('nodes', this.self.name, node.metadata.uid, (now) =>
-      mergeNodeStatus(now, status, this.self.clock.now()),
+    const { client, clock, name } = this.self;
+    await client.updateStatus<Node>('nodes', name, node.metadata.uid, (now) =>
+      withOutdatedMark(mergeNodeStatus(now, status, clock.now()), now.status, clock.now()),
     );
     this.#statusMs = this.self.clock.monotonic();
   }

@@ -20,7 +20,7 @@ import { ReferencedConfig } from './referenced-config.js';
 import type { NodeListener, PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
 import { oversizedPods } from './oversized-pods.js';
-import { isSpare } from '../../schemas/kinds/pod/spares.js';
+import type { NodeObject } from './node-object.js';
 
 interface SentPod {
   readonly uid: string;
@@ -50,10 +50,7 @@ export class PodFeed {
     private readonly pods: PodsByNode,
     configs: ConfigWatch,
     private readonly order: ReportOrder,
-    /** An earlier agent would take a withheld pod for a deleted one, and remove it. */
-    private readonly mayWithhold: () => boolean,
-    /** An earlier agent would start a spare at once. */
-    private readonly takesSpares: () => boolean,
+    private readonly agent: Pick<NodeObject, 'takes' | 'understandsWithheldPods'>,
   ) {
     this.#position = new FeedPosition(self.clock);
     this.configSerial = Math.floor(self.clock.now());
@@ -122,10 +119,10 @@ export class PodFeed {
   /** Returns a snapshot of the node's pods for the agent. Later changes are sent relative to it. */
   snapshot(cache: ResourceCache): DesiredPods {
     this.assertHeld();
-    const entries = this.pods.entries(cache, this.self.name).filter((pod) => !isSpare(pod) || this.takesSpares());
+    const entries = this.pods.entries(cache, this.self.name).filter(({ object }) => this.agent.takes(object as Pod));
     const keys = new Set(entries.map(({ key }) => key));
     for (const key of this.#sent.keys()) if (!keys.has(key)) this.#forget(key);
-    const mayWithhold = this.mayWithhold();
+    const mayWithhold = this.agent.understandsWithheldPods;
     const oversized = oversizedPods(mayWithhold ? entries : []);
     const pods: Pod[] = [];
     const withheld: string[] = [];
@@ -173,12 +170,12 @@ export class PodFeed {
     const pods = new Map<string, Pod>();
     const removed = new Map<string, { namespace: string; name: string; uid: string }>();
     for (const { kind, key, entry } of changes) {
-      if (!entry || (isSpare(entry) && !this.takesSpares())) continue;
+      if (!entry) continue;
       if (kind === 'deleted') {
         removed.set(entry.uid, { namespace: entry.namespace ?? '', name: entry.name, uid: entry.uid });
         pods.delete(key);
         this.#forget(key);
-      } else if (this.#tryRemember(key, entry.object as Pod)) pods.set(key, entry.object as Pod);
+      } else if (this.agent.takes(entry.object as Pod) && this.#tryRemember(key, entry.object as Pod)) pods.set(key, entry.object as Pod);
     }
     return { pods: [...pods.values()], removed: [...removed.values()] };
   }

@@ -35,8 +35,7 @@ export interface NetworkFindings {
 /** Needs root. Rejects with the cluster's message if it refuses the token. */
 export function checkNetwork(target: JoinTarget, token: JoinToken, own: ControlPlaneNode): Promise<NetworkFindings> {
   const check = new NetworkCheck(target, token, own, new ForegroundClock());
-  if (!token.isControl && !token.isNonVoting) return check.asWorker();
-  return target.facts.hasNetworkCheck ? check.asControlPlaneNode() : check.withEarlierRelease();
+  return token.isControl || token.isNonVoting ? check.asControlPlaneNode() : check.asWorker();
 }
 
 class UnreachableError extends Error {}
@@ -76,19 +75,6 @@ class NetworkCheck {
       this.#problems.push(...errors.map(({ message }: Error) => message)),
     );
     reached.abort();
-    return this.#findings();
-  }
-
-  /** Such a node cannot connect back, and its firewall opens the other ports only to members. */
-  async withEarlierRelease(): Promise<NetworkFindings> {
-    const { ports, machine } = this.#fleet;
-    const [peer] = this.#peers();
-    const all = neededPorts(this.#fleet, peer!.address, { fromVoter: false, toVoter: true });
-    await this.#probe(
-      peer!,
-      all.filter(({ port }) => port === ports.api || port === ports.nats),
-    );
-    this.#warnings.push(`${machine} runs a version that cannot test the other ports or the virtual IPs before a join`);
     return this.#findings();
   }
 
@@ -197,8 +183,6 @@ class NetworkCheck {
     });
     try {
       const report: CheckReport & { readonly message: string } = JSON.parse(await readLine(response));
-      if (response.statusCode === 404)
-        return void this.#warnings.push(`${peer.name} runs a version that cannot test its ports before a join`);
       if (response.statusCode !== 200) throw toRefusal(response.statusCode, report.message);
       this.#replaces ??= report.replaces;
       this.#problems.push(...report.problems);

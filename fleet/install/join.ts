@@ -88,10 +88,6 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
   const ownSettings = pickSettings(given, isNodeSetting);
   await checkSettings(ownSettings);
   const target = await findJoinServer(token, Date.now(), options.proxy ?? proxyVariablesOf(process.env));
-  if (options.settings && !target.facts.hasSettings)
-    assertNoProblems([
-      `${target.address} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
-    ]);
   const former = findFormerNode(token, directory, target.facts.fleet);
   const machine = options.name ?? former?.fleet.machine ?? hostname().split('.')[0]!.toLowerCase();
   if (!former && directory.exists && canResumeJoin(token, directory.read(), target.facts.fleet)) {
@@ -178,7 +174,6 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
     hardware: options.hardware,
     runtime: options.runtime,
-    knowsStorePort: true,
     knownPeers: target.facts.fleet.controlMachines.map(({ name }) => name),
     knownFlags: [...settingCatalog().keys()],
     expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
@@ -196,14 +191,13 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     storeAddress: here(answer.fleet.storeAddress),
     apiAddress: here(answer.fleet.apiAddress),
   };
-  if (answer.settings) directory.writeSettings(answer.settings);
+  directory.writeSettings(answer.settings);
   directory.writeProxy(target.proxy);
   writeReceipt(directory, answer.receipt);
   directory.writeSecret('ca', answer.authorityPem);
   if (answer.secrets) {
-    const { machines, audit, ...secrets } = answer.secrets;
+    const { machines, ...secrets } = answer.secrets;
     directory.writeMachines(machines);
-    if (!answer.settings) directory.writeAudit(audit);
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
   recordFirstRuntime(directory, options.runtime);

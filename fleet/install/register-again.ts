@@ -24,7 +24,6 @@ export async function registerAgain(token: JoinToken, target: JoinTarget, direct
     machine: asked.machine,
     returning: { site: fleet.site },
     ...(runtime && { runtime }),
-    knowsStorePort: true,
     knownFlags: [...settingCatalog().keys()],
   });
   writeReceipt(directory, receipt);

@@ -27,7 +27,7 @@ interface AdmissionDependencies {
   readonly logger: Logger;
   /** Shared by all requests to this node. */
   readonly admissions: KeyedMutex;
-  /** Whether the request proves that its sender has the machine's private key. Earlier releases send no proof. */
+  /** Whether the request proves that its sender has the machine's private key. */
   readonly hasProof: (machine: MachineRecord) => boolean;
 }
 
@@ -59,18 +59,10 @@ async function admit(records: FleetRecords, request: JoinRequest, deps: Admissio
   const problem = findTokenProblem(token?.value, request, deps.clock.now());
   if (problem !== undefined || token === undefined) throw new JoinRejectedError(problem);
   const { isControl, isNonVoting = false, replaces } = token.value;
-  if (isNonVoting && !request.machine.nonVoting)
-    throw new JoinConflictError(
-      'this version of Troupe cannot join as a non-voting control-plane node: install the version that the cluster runs',
-    );
-  if ((isControl || isNonVoting) && deps.fleet().storePort !== undefined && !request.knowsStorePort)
-    throw new JoinConflictError(
-      'this version of Troupe cannot be a control-plane node of a cluster that fails over without virtual IPs: install the version that the cluster runs',
-    );
   if ((isControl || isNonVoting) && request.usesTunnel)
     throw new JoinRejectedError('a control-plane node cannot join through a public endpoint or a proxy');
   const { value: all } = await records.machines();
-  // A replacement stays in the site, even if an earlier release created its token.
+  // A replacement stays in the site unless its token names one.
   const site = token.value.site ?? all.find((other) => other.name === replaces)?.site;
   const machine = recordOf(request, token.value, nextJoinTime(isControl ? all : [], deps.clock.now()), site);
   const mismatch = findSettingsMismatch(request, isControl || isNonVoting, deps.directory.readSettings(), deps.fleet());
@@ -91,7 +83,7 @@ async function admit(records: FleetRecords, request: JoinRequest, deps: Admissio
       const again = { ...existing.value, settings: machine.settings, nonVoting: machine.nonVoting };
       if (!deps.hasProof(existing.value) && !isDeepStrictEqual(choicesOf(again), choicesOf(existing.value)))
         throw new JoinConflictError(
-          `machine ${machine.name} has already joined with other settings: repeat its first command, or install the version that the cluster runs`,
+          `machine ${machine.name} has already joined with other settings: repeat its first command`,
         );
       const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, existing.version);
       return isStored ? { isControl, replaces, machine } : admit(records, request, deps);

@@ -10,6 +10,8 @@ import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetFacts, JoinResult, JoinRequest, StandingRequest } from './join-messages.js';
 import { openRequest, type RequestOptions, SLOW_LINK_TIMEOUT_MS, untrustedServerError } from '../state/open-request.js';
 import { describeExpiry } from '../../schemas/fleet/token-rules.js';
+import { findClusterVersionProblem } from './join-versions.js';
+import { release } from '../../schemas/release.js';
 import { createMachineProof } from './machine-proof.js';
 import type { Standing } from '../../schemas/fleet/former-machine.js';
 
@@ -83,12 +85,8 @@ export async function findJoinServer(token: JoinToken, nowMs: number, variables?
     if (token.untilMs <= response.timeMs)
       throw new Error(`${describeExpiry(token.untilMs, response.timeMs)}: ${newTokenHint}`);
     const facts = await fetchVerifiedFacts(route, JSON.parse(response.body));
-    if (tunnel && !facts.hasTunnel)
-      throw new Error(
-        `${address} runs a version that cannot be used through a proxy: run \`troupe upgrade\` there first`,
-      );
-    if (token.isNonVoting && !facts.hasNonVoting)
-      throw new Error(`${address} runs a version without non-voting nodes: run \`troupe upgrade\` there first`);
+    const versionProblem = findClusterVersionProblem(address, facts);
+    if (versionProblem !== undefined) throw new Error(versionProblem);
     return { ...route, facts, localAddress: response.localAddress };
   }
   throw new Error(
@@ -128,7 +126,7 @@ export async function requestJoin(
     trust: { ca: facts.authorityPem },
     method: 'POST',
     authorize: (socket) => createMachineProof(directory, socket),
-    body: JSON.stringify({ ...wanted, ...(tunnel && { usesTunnel: true }) }),
+    body: JSON.stringify({ ...wanted, version: release.version, knowsStorePort: true, ...(tunnel && { usesTunnel: true }) }),
     proxy,
     signal: AbortSignal.timeout(joinDeadlineMs),
   });
@@ -137,7 +135,7 @@ export async function requestJoin(
   throw toRefusal(response.code, answer.message);
 }
 
-/** Returns undefined if the server runs a release that cannot tell. */
+/** Returns undefined if the server cannot tell, as a non-voting node. */
 export async function requestStanding(
   { address, proxy }: Pick<Route, 'address' | 'proxy'>,
   directory: FleetDirectory,

@@ -3,7 +3,6 @@ import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
-import type { AuditFiles } from '../state/audit-files.js';
 
 /** Public information about the cluster, served without authentication. */
 export interface FleetFacts {
@@ -11,15 +10,14 @@ export interface FleetFacts {
   readonly authorityPem: string;
   /** The fleet configuration of the responding control-plane node. */
   readonly fleet: Fleet;
-  /** Absent in releases without fleet settings. */
+  /** 0.3.0 sends none. */
+  readonly version?: string;
+  /** Always set, like the next three. Without them, a machine of 0.3.0 refuses or skips parts of a join. */
   readonly hasSettings?: boolean;
-  /** Whether the node forwards WebSocket connections to NATS. */
   readonly hasTunnel?: boolean;
-  /** Whether the node admits non-voting control-plane nodes. */
   readonly hasNonVoting?: boolean;
-  /** Whether the node takes part in the network check of a joining control-plane node. */
   readonly hasNetworkCheck?: boolean;
-  /** The RDB version that the node's Redis or Valkey writes. Absent in earlier releases, and on non-voting nodes. */
+  /** The RDB version that the node's Redis or Valkey writes. Absent on non-voting nodes. */
   readonly snapshotFormat?: number | undefined;
   /** Set if the cluster has `--network-plugin external`, so that a machine refuses Docker before it installs it. */
   readonly hasExternalNetwork?: boolean;
@@ -38,15 +36,17 @@ export interface JoinRequest {
   readonly id: string;
   readonly secret: string;
   readonly machine: Omit<MachineRecord, 'since' | 'site'>;
-  /** The settings that the machine's version supports. Absent in releases without fleet settings. */
-  readonly knownFlags?: readonly string[];
-  /** The value of `--runtime`. Absent in releases without network plug-ins. */
+  /** 0.3.0 sends none. */
+  readonly version?: string;
+  /** The settings that the machine's version supports. */
+  readonly knownFlags: readonly string[];
+  /** The value of `--runtime`. A returning machine may not know it. */
   readonly runtime?: string;
   /** Whether the machine will reach NATS over WebSocket. */
   readonly usesTunnel?: boolean;
-  /** Whether the machine's version can use a leased store port. */
+  /** Always set. Without it, a control plane of 0.3.0 refuses control-plane nodes. */
   readonly knowsStorePort?: boolean;
-  /** The voting nodes at the time of the machine's network check. Absent in earlier releases. */
+  /** The voting nodes at the time of the machine's network check. A returning machine makes none. */
   readonly knownPeers?: readonly string[];
   /** The identifiers of an enrolling machine, for the administrator who approves it. They cannot be verified. */
   readonly hardware?: string | undefined;
@@ -70,7 +70,6 @@ export interface ControlPlaneSecrets {
   readonly redisAdmin: string;
   readonly redisReplica: string;
   readonly machines: readonly MachineRecord[];
-  readonly audit?: AuditFiles;
 }
 
 export interface JoinResult extends FleetFacts {
@@ -81,5 +80,5 @@ export interface JoinResult extends FleetFacts {
   /** Proves a worker's admission, with its name, key and site, to a control plane that has lost its record. */
   readonly receipt?: string;
   /** A worker receives only the node agent's settings. */
-  readonly settings?: FleetSettings;
+  readonly settings: FleetSettings;
 }

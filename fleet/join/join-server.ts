@@ -6,10 +6,12 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { release } from '../../schemas/release.js';
 import type { OwnHealth } from '../health/own-health.js';
 import { admitMachine, JoinConflictError, JoinRejectedError } from './admit-machine.js';
 import { FactsFeed } from './facts-feed.js';
 import { JoinListener } from './join-listener.js';
+import { findMachineVersionProblem } from './join-versions.js';
 import { hasMachineProof } from './machine-proof.js';
 import { type CheckDependencies, CheckEndpoint } from './network-check/check-endpoint.js';
 import { checkPaths, type CheckRequest } from './network-check/check-messages.js';
@@ -131,10 +133,10 @@ export class JoinServer {
       if (!admits || url !== '/join')
         return void respond(404, { message: 'not found: this port serves `troupe join`' });
       const wanted = await readRequest<JoinRequest>(request, 'machine');
+      const versionProblem = findMachineVersionProblem(wanted);
+      if (versionProblem !== undefined) throw new JoinConflictError(versionProblem);
       if (isPublic && !wanted.usesTunnel)
-        throw new JoinConflictError(
-          'this version of Troupe cannot connect through a public endpoint: install the version that the cluster runs',
-        );
+        throw new JoinConflictError('a machine that joins through a public endpoint must connect through its tunnel');
       respond(200, await this.#join(wanted, (machine) => hasMachineProof(request, machine)));
     } catch (error) {
       const { message } = error as Error;
@@ -158,7 +160,8 @@ export class JoinServer {
   #facts(): FleetFacts {
     return {
       authorityPem: this.deps.directory.secret('ca'),
-      // A worker of an earlier release copies the format into its own file.
+      version: release.version,
+      // An outdated worker copies the format into its own file, and could not read that again with a higher one.
       fleet: { ...this.deps.fleet(), format: 1 },
       hasSettings: true,
       hasTunnel: true,
@@ -214,7 +217,6 @@ export class JoinServer {
       redisAdmin: directory.secret('redisAdmin'),
       redisReplica: directory.secret('redisReplica'),
       machines: directory.readMachines(),
-      audit: directory.readAudit(),
     };
     return { ...this.#facts(), joinsVoters, secrets, settings };
   }

@@ -4,7 +4,7 @@
  */
 import { sleep } from '../../runtime/process/clock.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { findAgentVersionSkew } from '../../schemas/release.js';
+import { findAgentVersionSkew, isSupportedPeer, OLDEST_PEER, type Release } from '../../schemas/release.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
@@ -27,6 +27,11 @@ export interface RolloutServerDependencies extends Pick<ProcessContext, 'clock' 
   readonly records: <T>(work: (records: FleetRecords) => Promise<T>) => Promise<T>;
   /** Called when the offers may have changed. */
   readonly onChange: () => void;
+}
+
+function findPackageSkew({ version, format }: Release): string | undefined {
+  if (isSupportedPeer(version)) return findAgentVersionSkew(format);
+  return `the control plane supports ${OLDEST_PEER} and later: abort this rollout and start a new one`;
 }
 
 export class RolloutServer {
@@ -66,7 +71,7 @@ export class RolloutServer {
     await sleep(clock, machines.length * PAUSE_PER_MACHINE_MS);
     const workers = await readWorkers(records, machines);
     // This node may have changed its version since the rollout started.
-    const skew = findAgentVersionSkew(manifest.release.format);
+    const skew = findPackageSkew(manifest.release);
     await updateRollout(records, (latest) => {
       if (manifestOf(latest).id !== manifest.id) return latest;
       if (skew === undefined || latest.phase !== 'Running') return advance(latest, workers, clock.now());

@@ -2,7 +2,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import { ROLLOUT_SECRET } from '../../schemas/fleet/machine-record.js';
 import { describeWrongRole } from '../../schemas/fleet/machines.js';
-import { findAgentVersionSkew, release } from '../../schemas/release.js';
+import { findAgentVersionSkew, isSupportedPeer, OLDEST_PEER, release } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { assertOwnCluster, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -64,8 +64,8 @@ export function findHostProblem(clients: readonly StoreClient[], own = release):
   const hosts = clients.filter(({ role }) => role === 'host');
   if (hosts.length === 0) return 'no host reports its version';
   for (const { name, version, format } of hosts) {
-    if (version === undefined || version.startsWith('0.1.'))
-      return `${name} runs a version without rollouts. Run \`${commandLine('upgrade')}\` there first`;
+    if (version === undefined || !isSupportedPeer(version))
+      return `${name} runs a version older than ${OLDEST_PEER}. Run \`${commandLine('upgrade')}\` there first`;
     const skew = findAgentVersionSkew(own.format, { ...own, version, format });
     if (skew !== undefined) return `a worker cannot run ${own.version}, because ${skew}`;
   }

@@ -4,7 +4,6 @@ import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings, SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { isNodeSetting } from './setting-flags.js';
-import { isAuditFlag } from '../state/audit-files.js';
 import type { JoinRequest } from '../join/join-messages.js';
 import { pickSettings } from './process-settings.js';
 
@@ -21,13 +20,9 @@ export function settingHashes(values: SettingValues): Readonly<Record<string, st
   return Object.fromEntries(Object.keys(values.flags).map((flag) => [flag, hashOf(flag)]));
 }
 
-/** The flags that a version would ignore. `knownFlags` is absent for releases without fleet settings. */
-export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?: readonly string[]): readonly string[] {
-  const isKnown = (flag: string) =>
-    knownFlags?.includes(flag) ??
-    (isAuditFlag(flag) || (flag === '--authorization-mode' && flags[flag]?.at(-1) === fleet.authorizationMode));
-  return Object.keys(flags).filter((flag) => !isKnown(flag));
-}
+/** The flags that a version would ignore. */
+export const unsupportedFlags = (flags: SettingFlags, knownFlags: readonly string[]): readonly string[] =>
+  Object.keys(flags).filter((flag) => !knownFlags.includes(flag));
 
 /** Returns why the machine cannot join with these settings, or undefined if it can. */
 export function findSettingsMismatch(
@@ -37,7 +32,7 @@ export function findSettingsMismatch(
   fleet: Fleet,
 ): string | undefined {
   const { flags } = isControlPlane ? settings : workerSettings(settings, fleet);
-  const unsupported = unsupportedFlags(flags, fleet, Array.isArray(knownFlags) ? knownFlags : undefined);
+  const unsupported = unsupportedFlags(flags, Array.isArray(knownFlags) ? knownFlags : []);
   if (unsupported.length > 0)
     return `this version of Troupe would ignore the cluster's ${unsupported.join(', ')}: install the version that the cluster runs`;
   const pluginProblem =

@@ -17,7 +17,7 @@ export function assertSupportsSettings(
   const fleet = directory.read();
   const { flags } = settingsInEffect(directory, fleet, runsControlPlane(fleet) ? directory.readMachines() : []);
   const known = versions.knownFlagsOf(name);
-  const unknown = unsupportedFlags(flags, fleet, known);
+  const unknown = unsupportedFlags(flags, known);
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
   if (ignored.length > 0)
@@ -25,5 +25,5 @@ export function assertSupportsSettings(
       `no changes were made: version ${name} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
   const isImplied = localControlPlaneNode(fleet)?.publicEndpoint?.externalAddress !== undefined;
-  return isImplied && !known?.includes(EXTERNAL_ADDRESS_FLAG) ? [...unknown, EXTERNAL_ADDRESS_FLAG] : unknown;
+  return isImplied && !known.includes(EXTERNAL_ADDRESS_FLAG) ? [...unknown, EXTERNAL_ADDRESS_FLAG] : unknown;
 }

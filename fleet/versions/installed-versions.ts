@@ -98,10 +98,10 @@ export class InstalledVersions {
     return { version: name, format: DEFAULT_FORMAT, formatOldest: DEFAULT_FORMAT };
   }
 
-  /** The settings that a stored version supports, or undefined for a release without fleet settings. */
-  knownFlagsOf(name: string): readonly string[] | undefined {
+  /** The settings that a stored version supports. One that lists none is taken to support none. */
+  knownFlagsOf(name: string): readonly string[] {
     const file = path.join(this.#directory, name, 'settings.json');
-    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
   }
 
   /** The command line of a stored version: Node, its flags and the main script. Undefined if the version is missing. */

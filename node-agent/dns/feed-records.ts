@@ -70,7 +70,7 @@ export class FeedRecords implements ClusterRecords {
     };
   }
 
-  /** Hosts of older releases send no namespace feed. A namespace then exists if it has Services. */
+  /** The feed of namespaces may arrive after that of Services. Until then, a namespace exists if it has Services. */
   hasNamespace(name: string): boolean {
     const { namespaces, services } = this.feeds;
     if (namespaces.items.size > 0) return namespaces.items.has(name);

@@ -70,7 +70,6 @@ export class NodeDns {
   /** Rejects with advice for the user if no address can be bound. */
   static async open(deps: NodeDnsDependencies): Promise<NodeDns> {
     const { dataDirectory, address } = deps;
-    // This comes first, because a holder takes a read of the address file for the start of an older release.
     const held = await callHolderIfAny(dataDirectory, 'address');
     if (held !== undefined) return new NodeDns(deps, held);
     const before = await loadDnsAddress(dataDirectory); // Running pods have it in their resolv.conf.

@@ -31,8 +31,8 @@ export class SubscribedFeed<Item> {
   }
 
   /**
-   * Returns undefined if the item does not exist, if the first snapshot has not arrived, or if this node's host is of
-   * an older release that does not serve the feed. The caller should then query the node-link.
+   * Returns undefined if the item does not exist, or if the node link has not confirmed that it serves the feed. The
+   * caller should then query the node-link.
    */
   get(key: string): Item | undefined {
     return this.#isFollowed ? this.#copy.items.get(key) : undefined;

@@ -38,8 +38,7 @@ export function reportAddressOf({ range, machine, isExternal }: PodRangeItem): s
 
 /**
  * Returns where a node's kernel refuses connections: at its own address on the pod network, and after it has forwarded
- * them. Nodes of release 0.2.0 do only the latter. The addresses of a CNI plug-in are unknown, so its node is probed as
- * a machine.
+ * them. The addresses of a CNI plug-in are unknown, so its node is probed as a machine.
  */
 export function pathTargetsOf(item: PodRangeItem | undefined): PathTarget[] {
   const pods = item?.machine ? parseIpRange(item.range) : undefined;

@@ -124,7 +124,8 @@ export class Neighborhood {
       probes,
       ask: () => link.ask(name),
       targets: () => pathTargetsOf(this.#ranges?.items.get(name)),
-      // Release 0.2.0 gives the probed address to any pod. An offline site may lack the default route that it takes.
+      // An outdated node has no key, and may give the probed address to a pod: its silence there must not move pods.
+      // An offline site may lack the default route that the probe takes.
       needsForwarding: () => !agent.site.settings && Boolean(this.#items.get(name)?.key),
       servingPods: () => this.servingPodsOf(name),
       onChange: () => {

@@ -132,7 +132,7 @@ function secretWith(privateKey: KeyObject, key: string): Buffer | undefined {
   }
 }
 
-/** A faulty neighbor must not crash this agent. Agents of release 0.2.0 take `no-runtime` for a malformed report. */
+/** A faulty neighbor must not crash this agent. */
 function parseReport(body: Buffer): OwnAnswer | undefined {
   try {
     const report = JSON.parse(body.toString()) as OwnAnswer;

@@ -3,7 +3,7 @@
  * that its user built or loaded. The list is persisted across restarts. If it is lost, the images stay.
  *
  * An entry's key is the full name that was pulled, while that name is this agent's to delete. If the name has moved to
- * another image, or belongs to the user, the key is `NAME ID`. Version 0.1.0 keeps such entries and never matches them.
+ * another image, or belongs to the user, the key is `NAME ID`.
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import { formatImageReference, parseImageReference } from '../../schemas/kinds/pod/image-reference.js';

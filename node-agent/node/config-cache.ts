@@ -132,7 +132,7 @@ export class ConfigCache implements ConfigSource {
     return this.#readOfPod(pod, 'runtime-handler', async (owner) => known ?? link.ask('runtimeHandler', owner));
   }
 
-  /** Waits for the first snapshot, like the kubelet, but only briefly: hosts of older releases never send one. */
+  /** Waits for the first snapshot, like the kubelet, but only briefly: an offline node gets none. */
   async services(): Promise<ReadonlyMap<string, ServiceItem>> {
     const { feeds, clock, subscribesToServices } = this.deps;
     if (!subscribesToServices) return new Map();

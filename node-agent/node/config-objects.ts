@@ -36,7 +36,7 @@ const FETCHES_MAX = 4;
 export class ConfigObjects {
   /** The number of the last notification. */
   #serial: number | undefined;
-  /** Whether a missed notification would be noticed. False while offline, and with a host of an older release. */
+  /** Whether a missed notification would be noticed. False while offline. */
   #isNotified = false;
   /** Keys that pods reference, which are fetched even if no container has needed them yet. */
   readonly #referenced = new SparseSet<string>();
@@ -149,10 +149,7 @@ export class ConfigObjects {
         ...(isForProxy && { reader: 'proxy' as const }),
       };
       const answer = await this.link.ask(kind === 'Secret' ? 'getSecret' : 'getConfigMap', message);
-      // Hosts of older releases send the object even if it is unchanged.
-      return answer === 'unchanged' || (answer && configVersionOf(answer) === knownVersion)
-        ? known
-        : (answer ?? undefined);
+      return answer === 'unchanged' ? known : (answer ?? undefined);
     };
   }
 }

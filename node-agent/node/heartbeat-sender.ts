@@ -90,7 +90,7 @@ export class HeartbeatSender {
   #isDue(): boolean {
     const { clock, feeds } = this.deps;
     const site = this.deps.site.settings;
-    // A host that remembers no digest is of an earlier release, and expects the short interval.
+    // A new session starts with a full heartbeat, which gives the node link the agent's positions.
     if (!site || this.#rememberedDigest === undefined) return true;
     if (this.#isRequested || feeds.needFrequentHeartbeats || feeds.size !== this.#reportedFeeds) return true;
     return clock.monotonic() - this.#sentMs + agentLimits.heartbeatMs > heartbeatIntervalMs(site) + TICK_TOLERANCE_MS;

@@ -7,7 +7,7 @@ import type { Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { backOffMs, withJitter } from '../../schemas/back-off.js';
-import { BadRequestError, StatusError, TooManyRequestsError } from '../../schemas/errors.js';
+import { StatusError, TooManyRequestsError } from '../../schemas/errors.js';
 import { isDuplicateRefusal, REFUSED_RETRY_MS } from '../../schemas/messages/node-identity.js';
 import type { DesiredPods, NodePing } from '../../schemas/messages/node-link.js';
 import { restorePods } from '../../schemas/messages/pod-difference.js';
@@ -15,6 +15,7 @@ import { digestOfPod, digestOfPods } from '../../schemas/messages/session-digest
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
+import { checkHostVersion } from './check-host-version.js';
 import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-sender.js';
 import type { NodeIdentity } from './node-identity.js';
 import { SessionFailures } from './session-failures.js';
@@ -153,12 +154,13 @@ export class Registration {
     const status = await machine.status();
     const message = { node: machine.object(nodeName, status), incarnation, format: release.format, ...site.position };
     await this.deps.beforeRegistration?.(message.node);
-    const { desired, ...update } = await link.ask('register', {
+    const { desired, version, ...update } = await link.ask('register', {
       ...message,
       claim: this.deps.identity.claim,
       actor: this.deps.restarts(),
     });
     site.receive(update);
+    void checkHostVersion(version, link, this.deps.logger);
     this.deps.onSent(status);
     return desired;
   }
@@ -174,16 +176,11 @@ export class Registration {
       format: release.format,
       ...site.position,
     };
-    try {
-      const { desired: current, difference, wantStatus, ...update } = await link.ask('resume', message);
-      site.receive(update);
-      if (wantStatus) machine.setUnsent();
-      if (difference) return restorePods(difference, pods);
-      return current && { pods, ...current };
-    } catch (error) {
-      if (error instanceof BadRequestError) return undefined; // Hosts of earlier releases have no such request.
-      throw error;
-    }
+    const { desired: current, difference, wantStatus, ...update } = await link.ask('resume', message);
+    site.receive(update);
+    if (wantStatus) machine.setUnsent();
+    if (difference) return restorePods(difference, pods);
+    return current && { pods, ...current };
   }
 
   /** The pods rarely change between the attempts of one outage. */

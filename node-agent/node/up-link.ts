@@ -71,7 +71,7 @@ export class UpLink {
     }
   }
 
-  /** Sends a request that changes nothing and that every release knows. Never rejects. */
+  /** Sends a request that changes nothing. Never rejects. */
   isAnswering(budgetMs: number): Promise<boolean> {
     return this.ask('events', { events: [] }, budgetMs).then(
       () => true,

@@ -23,7 +23,7 @@ export const portsOf = (pod: Pod): string[] =>
 
 export const serializeFootprint = (pod: Pod): string => JSON.stringify(footprintOf(pod));
 
-/** Returns undefined if the label is missing or invalid. Sandboxes of earlier versions do not have it. */
+/** Returns undefined if the label is missing or invalid. */
 export function parseFootprint(text: string | undefined): PodFootprint | undefined {
   if (!text) return undefined;
   try {

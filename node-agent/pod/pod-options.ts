@@ -4,7 +4,7 @@ import { CONTAINER_OPTIONS, type ContainerOptions } from '../../schemas/stacks/c
 import { readContainerOptions } from '../../schemas/stacks/read-container-options.js';
 import { ContainerConfigError } from './environment.js';
 
-/** Throws ContainerConfigError for an invalid annotation, which a gateway of an older release may have stored. */
+/** Throws ContainerConfigError for an invalid annotation. An update is validated only if it changes the annotation. */
 export function optionsOf({ metadata, spec }: Pod, { name }: Container): ContainerOptions {
   const text = metadata.annotations?.[CONTAINER_OPTIONS];
   if (text === undefined) return {};

@@ -158,8 +158,8 @@ export class ClusterFaults {
   async #killActor(select: string, random: Chooser): Promise<FaultResult> {
     const running = async () => {
       const { reports } = await this.queries.hosts();
-      return livingIn(reports.flatMap(({ types }) => types)).flatMap(({ address, isDown, isUnkillable }) =>
-        isDown || isUnkillable ? [] : [address],
+      return livingIn(reports.flatMap(({ types }) => types)).flatMap(({ address, isDown }) =>
+        isDown ? [] : [address],
       );
     };
     const address = isGlob(select) ? pick(await running(), select, 'running actor', random) : select;

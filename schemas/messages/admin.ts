@@ -121,8 +121,6 @@ export interface RunningActorReport {
   readonly lastError?: string | undefined;
   /** True from a failure until the actor is started again, and while a node agent is not known to be running. */
   readonly isDown?: boolean;
-  /** Set for a node agent of an earlier release. */
-  readonly isUnkillable?: true;
 }
 
 export type ActorReport = { readonly kind: 'elsewhere' } | OwnedActorReport;

@@ -7,7 +7,7 @@ export const isAgentAddress = (address: string): boolean => address.startsWith(`
 
 export const AGENT_ERROR_LENGTH_MAX = 300;
 
-/** Sent with registrations and heartbeats. Agents of earlier releases, which cannot be killed, send none. */
+/** Sent with registrations and heartbeats. */
 export interface AgentRestarts {
   readonly restarts: number;
   /** The cause of the last restart. */

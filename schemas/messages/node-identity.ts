@@ -4,7 +4,7 @@
  */
 import { StatusError } from '../errors.js';
 
-/** Where a registering agent stands. Agents of earlier releases send none, and do not answer as holders. */
+/** Where a registering agent stands. */
 export interface IdentityClaim {
   /** `refused` and `stopping` follow a refusal: in the second, the agent still has pods to stop. */
   readonly standing: 'new' | 'holding' | 'stopping' | 'refused';

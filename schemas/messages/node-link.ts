@@ -27,7 +27,7 @@ export interface PodReport {
   name: string;
   uid: string;
   status: PodStatus;
-  /** Asks for the UID of the pod's namespace in the outcome. Hosts of earlier releases ignore it. */
+  /** Asks for the UID of the pod's namespace in the outcome. */
   wantsNamespaceUid?: true;
   /** The pod of a stack has data that only this node can pass to its replacement. */
   hasUnclaimedVolumes?: true;
@@ -67,12 +67,12 @@ export interface PodVolume {
 
 export interface Heartbeat {
   incarnation: string;
-  /** The agent answers as the Node's holder (node-identity.ts). Absent in earlier releases. */
+  /** Always sent, because a host of 0.3.0 checks only such heartbeats against the Node's holder (node-identity.ts). */
   isHolder?: true;
-  actor?: AgentRestarts;
+  actor: AgentRestarts;
   desiredRevision: number;
-  /** The store generation of `desiredRevision`. An agent that sends it understands `resumeBelow`. */
-  storeGeneration?: number;
+  /** The store generation of `desiredRevision`. */
+  storeGeneration: number;
   status?: Node['status'];
   /** The positions of the agent's copies of shared feeds, by name. */
   feeds?: Record<string, string>;
@@ -97,7 +97,7 @@ export interface HeartbeatReply extends SiteUpdate {
   resumeBelow?: number;
   /** The next heartbeat should include `status`. */
   wantStatus?: boolean;
-  /** The feeds that this host serves. Hosts of releases without feeds omit it. */
+  /** The feeds that this host serves. Absent if the heartbeat names none. */
   feeds?: string[];
   /** The `serial` of the last `configChanged`. If the agent has another, it has missed a notification. */
   configSerial?: number;
@@ -119,26 +119,27 @@ export interface NodeUpProtocol {
   /**
    * Called at startup and if `resume` fails. Creates or updates the Node, with the agent's labels and addresses, and
    * returns the desired pods. `format` is the newest format that the agent supports (schemas/release.ts); the agent is
-   * rejected if that is too far from the host's. `site`, here and in heartbeats, is the digest of the agent's site
-   * settings. Fails with the reason DuplicateMachine if another machine holds the Node.
+   * rejected if that is too far ahead of the host's. `site`, here and in heartbeats, is the digest of the agent's site
+   * settings. Fails with the reason DuplicateMachine if another machine holds the Node. The reply's `version` is the
+   * host's; 0.3.0 sends none.
    */
   register(message: {
     node: Node;
     incarnation: string;
-    claim?: IdentityClaim;
-    actor?: AgentRestarts;
-    format?: number;
+    claim: IdentityClaim;
+    actor: AgentRestarts;
+    format: number;
     site?: string;
-  }): Promise<{ desired: DesiredPods } & SiteUpdate>;
+  }): Promise<{ desired: DesiredPods; version?: string } & SiteUpdate>;
   /**
    * Continues the session of an agent that has registered before. `podsDigest` covers the agent's desired pods
    * (session-digests.ts), and the reply omits the pods if they are current. If `podDigests` has the
-   * digest of each, the reply has a `difference` instead of `desired`. Hosts of earlier releases ignore `podDigests`.
+   * digest of each, the reply has a `difference` instead of `desired`.
    * A reply with neither means that the agent must register. Like `register`, it fails with TooManyRequests while the
    * host is busy with other nodes.
    */
   resume(message: {
-    incarnation?: string;
+    incarnation: string;
     storeGeneration: number;
     podsDigest: string;
     podDigests?: string[];
@@ -258,7 +259,7 @@ export interface NodeLinkProtocol extends NodeUpProtocol {
   describe(message: Record<string, never>): Promise<LinkReport>;
 }
 
-/** Declared by an agent that knows `DesiredPods.withheld`. */
+/** Declared by every agent, because a host of 0.3.0 sends `DesiredPods.withheld` only to those that do. */
 export const WITHHELD_PODS_FEATURE = 'TroupeWithheldPods';
 
 /**
@@ -323,7 +324,7 @@ export interface NodePing {
   readonly isNewLink?: boolean;
 }
 
-/** Requests from hosts to the agent, on the agent's own subject. Agents of earlier releases support only `ping`. */
+/** Requests from hosts to the agent, on the agent's own subject. */
 export interface NodeAskProtocol {
   /**
    * Checks that the agent is alive. The reply has the store generation of pods at which the agent has reported all of

@@ -14,6 +14,7 @@ export const problemReasons = {
   HostClockSkew: ['HostClockSkew', 'warning'],
   DuplicateMachine: ['DuplicateMachine', 'critical'],
   NodeNotReady: ['KubeNodeNotReady', 'critical'],
+  AgentOutdated: ['AgentOutdated', 'critical'],
   NodePressure: ['KubeNodePressure', 'critical'],
   NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],
   DataPathBlocked: ['DataPathBlocked', 'critical'],

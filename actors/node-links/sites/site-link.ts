@@ -58,7 +58,7 @@ export class SiteLink {
   /** Returns the reply to a registration. `digest` identifies the agent's settings, if it has any. */
   async register(digest: string | undefined): Promise<SiteUpdate> {
     const update = await this.#update(digest);
-    // An agent of an earlier release, or one that has lost its data, does not enforce its predecessor's lease.
+    // An agent without settings, such as one that has lost its data, does not enforce its predecessor's lease.
     const { annotations } = (await this.#node())?.metadata ?? {};
     if (digest === undefined && annotations?.[LEASE_SECONDS_ANNOTATION]) await recordPodLease(this.self, undefined);
     return update;

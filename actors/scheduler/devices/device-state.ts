@@ -6,8 +6,6 @@ import type { IAllocationResult } from '../../../schemas/api/resource-v1.js';
 import type { AllocatedDevice } from '../../../schemas/messages/prepared-claims.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { NodeFacts } from '../facts/node-facts.js';
-import { runtimeFeature } from '../facts/runtime-features.js';
-import { OLD_AGENT } from '../filters/node-declared-features.js';
 import { allocationOf, isAvailableOn } from './allocation-result.js';
 import { allocate, TOO_COMPLEX } from './allocator.js';
 import { DeviceUsage } from './device-usage.js';
@@ -103,7 +101,6 @@ export class DeviceState {
   /** Returns what rules the node out whichever devices are free. */
   #findObstacle({ allocated, wanted }: PodNeeds, node: NodeFacts): string | undefined {
     if (allocated.length + wanted.length === 0) return undefined;
-    if (!node.features.includes(runtimeFeature.resourceClaims)) return OLD_AGENT;
     if (!allocated.every(({ allocation }) => isAvailableOn(allocation, node))) return NOT_AVAILABLE;
     const { claims, slices, taintRules } = this.views;
     if (wanted.length > 0 && [claims, slices, taintRules].some((view) => findUnreadable(view))) return UNREADABLE;

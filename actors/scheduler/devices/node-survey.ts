@@ -11,7 +11,6 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { View } from '../../../runtime/views/view.js';
 import { isReachableNode, type NodeFacts } from '../facts/node-facts.js';
-import { runtimeFeature } from '../facts/runtime-features.js';
 import { reaches } from './device-pool.js';
 import type { DeviceState } from './device-state.js';
 import { isReservedFor } from './pod-needs.js';
@@ -60,8 +59,7 @@ export class NodeSurvey {
 
   async #survey(generation: number): Promise<void> {
     const { self, nodes, holdMs, signal } = this.deps;
-    const asked = [...nodes.all()].filter(([, { features }]) => features.includes(runtimeFeature.resourceClaims));
-    const answers = asked.flatMap(([name, node]) => {
+    const answers = [...nodes.all()].flatMap(([name, node]) => {
       const answered = Promise.withResolvers<void>();
       void this.#follow(name, generation, answered.resolve);
       return isReachableNode(node) ? [answered.promise] : [];

@@ -7,6 +7,7 @@ import { matchesTerm } from '../../../schemas/meta/node-terms.js';
 import { checkDeclaredFeatures } from '../filters/node-declared-features.js';
 import { isPortInUse } from '../filters/node-ports.js';
 import { checkCordon } from '../filters/node-unschedulable.js';
+import { checkAgentVersion } from '../filters/outdated-agent.js';
 import type { NodeUse, FilterFailure } from '../filters/filter-failure.js';
 import type { CompiledProfile } from '../profiles/compiled-profile.js';
 import { checkInterPodAffinity } from '../topology/inter-pod-affinity.js';
@@ -44,6 +45,7 @@ export function hurdlesOf(
 ): Hurdle[] {
   const checksFeatures = input.profile.settings.filters.includes('NodeDeclaredFeatures');
   const hurdles = [
+    ...ruleHurdles(checkAgentVersion(node)),
     ...eligibilityHurdles(input, node),
     ...ruleHurdles(checksFeatures ? checkDeclaredFeatures(node, input.request) : undefined),
     ...portHurdles(input, use),

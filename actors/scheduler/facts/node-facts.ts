@@ -1,4 +1,5 @@
 /** The fields of a Node that affect scheduling. */
+import { isOutdatedNode } from '../../../schemas/kinds/core/outdated-node.js';
 import type { KubeObject, Node, Taint } from '../../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
@@ -10,6 +11,7 @@ export interface NodeFacts {
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
   readonly unschedulable: boolean;
+  readonly isOutdated?: true;
   readonly cpuMillis: number;
   readonly memoryBytes: number;
   readonly pods: number;
@@ -37,6 +39,7 @@ export function nodeFacts(object: KubeObject): NodeFacts {
     labels: withoutPrototype(metadata.labels),
     taints: spec?.taints ?? [],
     unschedulable: spec?.unschedulable === true,
+    ...(isOutdatedNode(status) && { isOutdated: true as const }),
     cpuMillis: milliOf(cpu),
     memoryBytes: valueOf(memory),
     pods: valueOf(pods),

@@ -4,15 +4,11 @@ import type { NodeFacts } from '../facts/node-facts.js';
 import { runtimeFeature } from '../facts/runtime-features.js';
 import { unresolvable, type FilterFailure } from './filter-failure.js';
 
-export const OLD_AGENT = 'node(s) had an agent of a release without resourceclaims';
-
 const MISSING_FEATURES = unresolvable("node(s) didn't match Pod's required features");
 const NO_USER_NAMESPACES = unresolvable('node(s) had a container runtime without user namespaces');
 const RUNTIME_FAILURES: Readonly<Record<string, FilterFailure>> = {
   [runtimeFeature.userNamespaces]: NO_USER_NAMESPACES,
   [runtimeFeature.userNamespacesInAnyHandler]: NO_USER_NAMESPACES,
-  [runtimeFeature.resourceClaims]: unresolvable(OLD_AGENT),
-  [runtimeFeature.certificates]: unresolvable('node(s) had an agent of a release without projected certificates'),
   [runtimeFeature.strictGroups]: unresolvable('node(s) had a container runtime without supplementalGroupsPolicy'),
 };
 

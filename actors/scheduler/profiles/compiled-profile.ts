@@ -6,6 +6,7 @@ import type { NodeFacts } from '../facts/node-facts.js';
 import { checkCapacity } from '../filters/fit.js';
 import { matchesTerm } from '../../../schemas/meta/node-terms.js';
 import { checkRequiredNodeAffinity } from '../filters/node-affinity.js';
+import { checkAgentVersion } from '../filters/outdated-agent.js';
 import { checkDeclaredFeatures } from '../filters/node-declared-features.js';
 import { checkCordon } from '../filters/node-unschedulable.js';
 import { checkTaints } from '../filters/taint-toleration.js';
@@ -62,7 +63,7 @@ function compileEligibility({ filters, addedAffinity }: SchedulerProfile): Eligi
   ].map((name) => filters.includes(name));
   const enforced = affinity ? addedAffinity?.requiredTerms : undefined;
   return (node, request) => {
-    const failure = (cordon && checkCordon(node, request)) || (taints && checkTaints(node, request));
+    const failure = checkAgentVersion(node) || (cordon && checkCordon(node, request)) || (taints && checkTaints(node, request));
     if (failure) return failure;
     if (enforced && !enforced.some((term) => matchesTerm(term, node))) return NOT_ENFORCED;
     return (

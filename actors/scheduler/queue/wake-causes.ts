@@ -93,6 +93,7 @@ export function causesOfNode(before: NodeFacts | undefined, after: NodeFacts | u
   let causes = 0;
   if (differ(before.labels, after.labels) || differ(before.features, after.features)) causes |= nodeLabels;
   if (before.unschedulable !== after.unschedulable || differ(before.taints, after.taints)) causes |= nodeTaints;
+  if (before.isOutdated && !after.isOutdated) causes |= nodeAdded;
   if (hasGrown(before, after)) causes |= nodeAllocatable;
   return causes;
 }

@@ -108,9 +108,8 @@ function agentLines(shards: readonly OwnedShard[]): string[] {
   return shortTable(['AGENT', 'STATE', 'RESTARTS', 'LAST ERROR'], agents.map(agentRow));
 }
 
-function agentRow({ address, isDown, isUnkillable, restarts, lastError }: RunningActorReport): string[] {
-  const running = isUnkillable ? 'running (earlier release)' : 'running';
-  return [address, isDown ? 'down' : running, String(restarts), errorText(lastError)];
+function agentRow({ address, isDown, restarts, lastError }: RunningActorReport): string[] {
+  return [address, isDown ? 'down' : 'running', String(restarts), errorText(lastError)];
 }
 
 const errorText = (error: string | undefined): string => (error?.split('\n')[0] ?? '<none>').slice(0, 100);

@@ -132,8 +132,7 @@ function State({ actor: { address, isDown } }: { actor: ActorRow }): ReactElemen
   return isAgent(address) ? <Status tone="warning">No response</Status> : <Status tone="neutral">Idle</Status>;
 }
 
-function killBlocker({ address, kind, isDown, isUnkillable }: ActorRow): string | undefined {
-  if (isUnkillable) return 'This node runs an earlier release, whose agent is not an actor.';
+function killBlocker({ address, kind, isDown }: ActorRow): string | undefined {
   // The actor of an object runs only while it has a message, and a kill also discards its state in memory.
   if (!isDown || kind === 'resource') return undefined;
   return isAgent(address)

@@ -61,7 +61,7 @@ export function HostCard({ host, groups, arrivals, isOnly }: HostCardProps): Rea
     >
       {host.lease === 'silent' ? (
         <p className="muted">
-          This host holds a lease but does not answer. It may be paused, cut off, or of an earlier release.
+          This host holds a lease but does not answer. It may be paused or cut off.
         </p>
       ) : (
         <ShardMap groups={groups} arrivals={arrivals} />

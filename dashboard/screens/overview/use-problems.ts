@@ -13,6 +13,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   StoreRejectsWrites: 'Store rejects writes',
   HostUnreachable: 'Host unreachable',
   HostClockSkew: 'Clocks differ',
+  AgentOutdated: 'Agent outdated',
   DuplicateMachine: 'Duplicate machine',
   NodeNotReady: 'Node not ready',
   NodePressure: 'Node under pressure',

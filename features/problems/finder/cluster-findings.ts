@@ -4,6 +4,7 @@ import { INGRESS_PROXY_CONDITION } from '../../../networking/proxy/node-conditio
 import { DATA_PATH_CONDITION } from '../../../networking/services/data-path.js';
 import { takenPortsOf } from '../../../networking/services/node-network-condition.js';
 import { hasExternalNetwork } from '../../../schemas/addresses/pod-ranges.js';
+import { AGENT_OUTDATED, describeOutdatedNode, isOutdatedNode, UPGRADE_NODE_ADVICE } from '../../../schemas/kinds/core/outdated-node.js';
 import { DUPLICATE_MACHINE } from '../../../schemas/messages/node-identity.js';
 import type { KubeObject, Node, Secret, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
@@ -78,8 +79,17 @@ const findDuplicate = byCondition(
   'Switch off the copy, or run `troupe reset` on it and join it under a new name.',
 );
 
+/** Goes by the version, because a node that is offline does not have the condition yet. */
+function findOutdatedAgent(node: KubeObject): Finding[] {
+  const { status } = node as Node;
+  if (!isOutdatedNode(status)) return [];
+  const sinceMs = timeOr(node, conditionWith(node, AGENT_OUTDATED, 'True')?.lastTransitionTime);
+  return [{ reason: 'AgentOutdated', sinceMs, cause: describeOutdatedNode(status), advice: UPGRADE_NODE_ADVICE }];
+}
+
 const nodeRules = [
   findDuplicate,
+  findOutdatedAgent,
   findBlockedDataPath,
   findUnreachableNeighbors,
   byCondition(
@@ -155,6 +165,7 @@ export function findInNode(node: KubeObject): Finding[] {
       ...outageAdviceOf(node),
     },
     ...findDuplicate(node),
+    ...findOutdatedAgent(node),
   ];
 }
 

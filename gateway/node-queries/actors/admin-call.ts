@@ -17,7 +17,7 @@ export interface GatewayAdmin {
   readonly streams: PolledStreams;
 }
 
-const NO_HOST = 'no host responds. During an upgrade, hosts of the earlier release respond only to commands with --bus';
+const NO_HOST = 'no host responds';
 /** kubectl adds these to any request. */
 const COMMON_PARAMETERS = ['timeout', 'pretty'];
 

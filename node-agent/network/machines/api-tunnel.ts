@@ -93,7 +93,7 @@ export class ApiTunnel {
     const id = this.random.uuid();
     this.#waiting.set(id, (stream) => forward(pod, stream));
     pod.once('close', () => this.#waiting.delete(id));
-    // The stream may have arrived although the reply was lost, or the NATS permissions of an earlier release denied it.
+    // The stream may have arrived although the reply was lost.
     await this.requestConnection(id).catch(() => this.#waiting.has(id) && pod.resetAndDestroy());
   }
 }

@@ -8,7 +8,7 @@ import type { LinkCommands, NetworkNamespace, PodInterfaces } from '../../contai
 
 /**
  * Longer than a controller's failover to another host. After this, pods use the container engine's own network, because
- * hosts of older releases assign no ranges.
+ * the cluster may have no range left for the node.
  */
 const WAIT_MS = 20_000;
 

@@ -18,7 +18,7 @@ const SETTLING_ROUNDS = 5;
 /**
  * What a reply says about its sender.
  * - `no-replies`: it receives no replies itself on this path.
- * - `off-wireguard`: another path than WireGuard works for it. Version 0.2.0 never says so.
+ * - `off-wireguard`: another path than WireGuard works for it.
  */
 export type ReplyKind = 'plain' | 'no-replies' | 'off-wireguard';
 
@@ -170,7 +170,7 @@ export class TransportChoice {
   }
 
   /**
-   * A peer of version 0.2.0 confirms nothing, but its WireGuard falls silent. If the path in use fails instead, WireGuard
+   * Without the peer's confirmation, a silent WireGuard is enough. If the path in use fails instead, WireGuard
    * is configured again in the next round, and a new handshake shows whether it works.
    */
   get #mayDropWireguard(): boolean {

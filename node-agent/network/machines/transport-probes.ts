@@ -12,7 +12,7 @@ const HEADER_BYTES = { udp4: 28, udp6: 48 };
 const [PROBE, REPLY] = [1, 2];
 /** The kind and the flags. */
 const SMALL_BYTES = 2;
-/** By the second byte of a reply. Version 0.2.0 takes every value but 1 for a plain reply. */
+/** By the second byte of a reply. */
 const REPLY_KINDS: readonly ReplyKind[] = ['plain', 'no-replies', 'off-wireguard'];
 
 /** The port for a UDP socket that is bound to the probe port. */

@@ -2,6 +2,7 @@
  * Selects the old pods that a DaemonSet's rolling update replaces next. Used only when no node lacks a pod or has too
  * many. Pure.
  */
+import { AGENT_OUTDATED } from '../../../../schemas/kinds/core/outdated-node.js';
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
 import type { NodePods } from './daemon-nodes.js';
 import type { DaemonRules, PodChanges } from './daemon-upkeep.js';
@@ -39,7 +40,7 @@ export function nextReplacements(
       const live = nodePods.pods.filter(({ terminating }) => !terminating);
       return { nodePods, newOne: live.find(rules.isNew), oldOne: live.find((pod) => !rules.isNew(pod)) };
     })
-    .filter((pair) => !isLeftOut(pair))
+    .filter((pair) => !isLeftOut(pair) && !isOnOutdatedNode(pair))
     .sort((a, b) => (a.nodePods.node.name < b.nodePods.node.name ? -1 : 1));
   return surge === 0 ? rollWithoutSurge(pairs, unavailable, isUp, rules) : rollWithSurge(pairs, surge, isUp);
 }
@@ -53,6 +54,9 @@ const isLeftOut = ({ nodePods: { node }, newOne, oldOne }: Pair) =>
   (oldOne !== undefined || node.site !== undefined) &&
   !newOne &&
   node.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');
+
+/** An outdated node would get no new pod, so it keeps the old one until its upgrade. */
+const isOnOutdatedNode = ({ nodePods: { node } }: Pair): boolean => node.conditions[AGENT_OUTDATED] === 'True';
 
 type IsUp = (pod: PodItem | undefined) => boolean;
 

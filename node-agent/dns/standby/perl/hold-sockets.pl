@@ -3,7 +3,7 @@
 # Descriptors: 3 and 4 are the sockets, and 5 is the Node.js executable.
 # Input: lines of KEY, tab, VALUE; an empty value deletes. Output: "held" for each "needed", and the server's "serving".
 my ($address, $address_file, $ip, @node_flags) = @ARGV;
-my ($F_SETLEASE, $F_GETLEASE, $F_WRLCK, $WNOHANG) = (1024, 1025, 1, 1);
+my $WNOHANG = 1;
 $0 = "troupe-dns-holder $address_file";
 $^F = 255;    # The server inherits its pipe.
 my @sockets = map { open my $socket, '+<&=', $_ or die "no socket: $!\n"; $socket } 3, 4;
@@ -22,15 +22,14 @@ my $program = delete $state{program};
 socket my $control, $AF_UNIX, $SOCK_STREAM, 0 or exit 1;
 bind $control, $control_address and listen $control, 8 or exit 1;
 
-my ($server, $lifeline, $lease, $is_terminated);
-$SIG{IO} = sub { };    # A broken lease interrupts select.
+my ($server, $lifeline, $is_terminated);
 $SIG{TERM} = sub { $is_terminated = 1 };
 
 sub start_server {
   pipe my $input, $lifeline or return;
   $server = fork // return;
   if (!$server) {
-    close $_ for $lifeline, $control, $lease // ();
+    close $_ for $lifeline, $control;
     open STDIN, '<&', $input;
     $ENV{PROGRAM} = $program;
     exec {'/proc/self/fd/5'} 'troupe-dns-standby', @node_flags, '-e', 'eval(JSON.parse(process.env.PROGRAM))';
@@ -44,38 +43,12 @@ sub start_server {
   $| = 0;
 }
 
-# The port is free before a caller's connection closes, and before the lease ends.
-sub release_port {
+# The port is free before a caller's connection closes.
+sub shut_down {
+  system {$ip} 'ip', 'address', 'delete', "$address/32", 'dev', 'lo' if $ip;
   if ($server) { kill 'KILL', $server; waitpid $server, 0 }
   close $_ for @sockets, $control;
   exit;
-}
-
-sub shut_down {
-  system {$ip} 'ip', 'address', 'delete', "$address/32", 'dev', 'lo' if $ip;
-  release_port();
-}
-
-sub read_file {
-  open my $file, '<', $_[0] or return '';
-  local $/;
-  return scalar <$file>;
-}
-
-# Older releases know no holder, and would move to another address if the port were in use. They read the address file
-# just before they bind, and a lease makes that read wait. Other readers, such as backups, must not stop DNS.
-sub watch_address_file {
-  if ($lease && fcntl($lease, $F_GETLEASE, 0) != $F_WRLCK) {
-    my $locks = read_file('/proc/locks');
-    my ($id) = $locks =~ /^(\d+): LEASE +\w+ +\w+ +$$ /m;
-    for my $reader ($locks =~ /^$id: +-> LEASE +\w+ +\w+ +(\d+) /mg) {
-      release_port() if read_file("/proc/$reader/cmdline") =~ /main\.js\0(up|down|node|node-container|reset)\0/;
-    }
-    undef $lease;
-  }
-  return if $lease && (stat $lease)[1] == (stat $address_file)[1];
-  undef $lease;
-  open $lease, '<', $address_file and fcntl $lease, $F_SETLEASE, $F_WRLCK or undef $lease;
 }
 
 sub is_readable {
@@ -85,7 +58,6 @@ sub is_readable {
 }
 
 until ($is_terminated || !-e $address_file) {
-  watch_address_file();
   undef $server if $server && waitpid $server, $WNOHANG;
   start_server() if !$server;
   is_readable($control, 1) and accept my $caller, $control or next;

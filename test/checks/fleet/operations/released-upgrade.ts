@@ -1,9 +1,10 @@
 /**
  * A fleet that the last release created with virtual IPs is upgraded under load, goes back, is upgraded again and
- * finishes. No request may fail and no pod may restart. TROUPE_TEST_RELEASE selects another commit or a built checkout.
+ * finishes. No request may fail, no pod may restart, and no gateway may stop enforcing RBAC.
+ * TROUPE_TEST_RELEASE selects another commit or a built checkout.
  */
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { sharedApiAddress, sharedStoreAddress } from '../../../../tools/lab/addresses.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
@@ -11,6 +12,7 @@ import { buildOf, ownRoot } from '../../../harness/checkout.js';
 import { eventually } from '../../../harness/deadlines.js';
 import { loadTestImage } from '../../../harness/lab/load-test-image.js';
 import { parseJoinToken, runVersionOn } from '../../../harness/lab/machine-commands.js';
+import { AccessProbe, gatewayOf } from './access-probe.js';
 import { runStepOrders } from '../lifecycle/lifecycle-orders.js';
 import type { LifecycleStep } from '../lifecycle/lifecycle-steps.js';
 import { machineFaults, wellAgain } from '../lifecycle/machine-faults.js';
@@ -36,6 +38,23 @@ const aDaemonSet = (image: string) => ({
 interface Pod {
   readonly metadata: { readonly name: string };
   readonly status: { readonly podIP: string; readonly containerStatuses: readonly { containerID: string }[] };
+}
+
+/** Replaces kube-system without its annotations, through the machine's own gateway. */
+function replaceKubeSystem(machine: LabMachine): LifecycleStep {
+  return {
+    name: `kube-system is replaced through ${machine.plan.name}`,
+    failsNoRequest: true,
+    async take() {
+      const admin = readFileSync(machine.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
+      const direct = admin.replace(/server: \S+/, `server: ${gatewayOf(machine)}`);
+      writeFileSync(machine.fileIn('var/lib/direct.kubeconfig'), direct, { mode: 0o600 });
+      const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system' } };
+      writeFileSync(machine.fileIn('var/lib/namespace.json'), JSON.stringify(namespace));
+      const words = ['--kubeconfig', '/var/lib/direct.kubeconfig', 'replace', '-f', '/var/lib/namespace.json'];
+      await run(ownRoot, machine, 'k', ...words);
+    },
+  };
 }
 
 /** Returns the command's output. */
@@ -84,6 +103,8 @@ export const releasedUpgrade: Scenario = async (lab, progress) => {
     assert.deepEqual(running, containers);
   };
   await eventually(assertPodsRun);
+  const probe = await AccessProbe.start(lab, control);
+  await probe.assertEnforced();
 
   const onEach = (machines: readonly LabMachine[], ...words: readonly string[]): LifecycleStep => ({
     name: `${words.join(' ')} on ${machines.map(({ plan }) => plan.name).join(', ')}`,
@@ -105,8 +126,10 @@ export const releasedUpgrade: Scenario = async (lab, progress) => {
   };
   const steps = [
     onEach([m1, m2], 'upgrade'),
+    replaceKubeSystem(m1),
     failover,
     onEach([m3, m4], 'upgrade'),
+    replaceKubeSystem(m3),
     onEach([m4, m3, m2, m1], 'upgrade', 'back'),
     runsRelease,
     onEach(lab.machines, 'upgrade'),
@@ -121,8 +144,16 @@ export const releasedUpgrade: Scenario = async (lab, progress) => {
     orders: 1,
     seed: 1,
     steps: () => steps,
-    nodesReady: () => sees(m1, ALL).then(() => eventually(assertPodsRun)),
+    async nodesReady() {
+      await probe.assertEnforced();
+      await sees(m1, ALL);
+      await eventually(assertPodsRun);
+    },
     onLongPause: () => {},
-  }).finally(() => client.close());
+  }).finally(() => {
+    probe.stop();
+    client.close();
+  });
+  progress.print(`The gateways denied ${probe.denials} requests of a user without permissions, and allowed none`);
   assert.ok(hasPassed, 'a write was lost, a read was stale, or an upgrade failed a request');
 };

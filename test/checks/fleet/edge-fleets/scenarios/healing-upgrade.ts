@@ -1,18 +1,18 @@
 /**
- * In a site with healing, an agent of 25f69c8 gets no spare. Neither an agent that is down for a minute nor an upgrade
- * starts one. The release is built from its commit, unless RELEASED_BUILD names a checkout that is already built.
+ * In a site with healing, an agent of the last release holds a spare. Neither an agent that is down for a minute nor an
+ * upgrade starts one. The release is built from its commit, unless RELEASED_BUILD names a built checkout.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
 import { buildOf } from '../../../../harness/checkout.js';
 import { eventually } from '../../../../harness/deadlines.js';
 import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { mustRunOn, parseJoinToken, runVersionOn } from '../../../../harness/lab/machine-commands.js';
+import { LAST_RELEASE } from '../../../../harness/releases/release.js';
 import { createFleet, type EdgeScenario } from '../edge-lab.js';
-import { application, openShop, podsOf, podsRunOn, showSite, waitUntilProtected } from '../healing-shop.js';
-import { dataOf, startRollout, versionOf, waitForRollout } from '../rollout-checks.js';
+import { application, openShop, podsRunOn, waitUntilProtected } from '../healing-shop.js';
+import { startRollout, versionOf, waitForRollout } from '../rollout-checks.js';
 import { pidOf } from '../machine-memory.js';
 
 export const scenario: EdgeScenario = {
@@ -21,33 +21,25 @@ export const scenario: EdgeScenario = {
   async run(edge) {
     const { hub, remote, progress } = edge;
     const [current, old] = remote as [LabMachine, LabMachine];
-    const released = buildOf(process.env['RELEASED_BUILD'] ?? '25f69c8', (text) => progress.print(text));
+    const released = buildOf(process.env['RELEASED_BUILD'] ?? LAST_RELEASE, (text) => progress.print(text));
     const assertNoSpareRan = async () => assert.doesNotMatch((await podsRunOn(remote, true)).join(), /-spare-/);
-    const assertOldHasNoSpare = async () => {
-      await eventually(async () => assert.match(await showSite(hub), /node m3 needs a newer agent/));
-      await pause(15_000);
-      assert.equal((await podsOf(hub)).length, 1);
-      assert.doesNotMatch(readFileSync(`${dataOf(old)}/node/agent.json`, 'utf8'), /-spare-/);
-      await assertNoSpareRan();
-    };
     await createFleet({ ...edge, remote: [current] }, { token: ['--site', 'shop'] });
     await loadTestImage(remote);
     await openShop(hub, application('till'));
     await eventually(async () => assert.equal((await podsRunOn([current])).length, 1));
 
-    await progress.step('a released agent gets no spare', async () => {
+    await progress.step('a released agent gets a spare', async () => {
       const token = parseJoinToken(await mustRunOn(hub, 'machines', 'token', '--site', 'shop'));
       const { code, stderr } = await runVersionOn(released, old, 'join', token);
       assert.equal(code, 0, stderr);
-      await assertOldHasNoSpare();
+      await waitUntilProtected(hub, remote, 1);
     });
-    await progress.step('it gets one after its upgrade, and loses it in a rollback', async () => {
+    await progress.step('it keeps it through an upgrade and a rollback', async () => {
       await mustRunOn(old, 'upgrade');
       await waitUntilProtected(hub, remote, 1);
       await mustRunOn(old, 'upgrade', 'back');
-      await assertOldHasNoSpare();
-      await mustRunOn(old, 'upgrade');
       await waitUntilProtected(hub, remote, 1);
+      await assertNoSpareRan();
     });
     await progress.step('an agent that is down for a minute starts no spare', async () => {
       const supervisor = pidOf(current, 'run');
