@@ -87,7 +87,7 @@ export class NatsStream implements BusStream {
     this.fail(error);
   }
 
-  /** Takes effect when the peer echoes the request, which earlier releases do not. */
+  /** Takes effect when the peer echoes the request. */
   requestRareKeepAlive(): void {
     if (!this.#isClosed) this.#send(kinds.ping, true);
   }

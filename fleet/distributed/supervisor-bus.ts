@@ -21,7 +21,7 @@ const CHANGE_MS_MAX = 420_000;
 
 function connect({ dataDirectory, ...address }: Address, member: Member, ports: ProcessPorts): Promise<NatsBus> {
   const credentials = new Credentials(dataDirectory);
-  // The running supervisor may be of a release without TLS.
+  // A running supervisor of 0.3.0 uses no TLS.
   const caFile = address.bus.startsWith('tls:') ? credentials.certificateFile : undefined;
   return openBus({ ...address, busNkeyFile: credentials.keyFile(member), caFile }, member, ports);
 }

@@ -55,7 +55,7 @@ export interface ElectionVote {
   readonly term: number;
   /** The replication offset within that term. Absent if Redis has restarted since and the offset is unknown. */
   readonly offset?: number;
-  /** Absent in the votes of version 0.2.0 and earlier. */
+  /** Absent if the server's state has none. */
   readonly position?: DataPosition;
 }
 

@@ -46,20 +46,9 @@ export function judgeSurvivors(name: string, fleet: Fleet, records: MemberRecord
     ...findLinkFaults(survivors, records),
     ...findServerFaults(survivors, records, true),
   ].filter(({ part }) => hasFailover || part !== 'clock');
-  if (faults.length === 0) return judgeUnreportedDisks(survivors, records);
+  if (faults.length === 0) return SAFE;
   const verdict = faults.every((fault) => isInDoubt(fault, records)) ? 'unknown' : 'unsafe';
   return { verdict, reasons: faults.map(({ message }) => message), fix: faults[0]!.fix };
-}
-
-function judgeUnreportedDisks(survivors: readonly string[], records: MemberRecords): Loss {
-  const unreported = survivors.filter((name) => records.get(name)?.freeDiskBytes === undefined);
-  if (unreported.length === 0) return SAFE;
-  return {
-    verdict: 'unknown',
-    reasons: unreported.map((name) => `${name} runs a release that does not report its free disk space`),
-    fix: `run \`troupe upgrade\` on ${unreported.join(' and ')}`,
-    awaitsUpgrade: true,
-  };
 }
 
 /** A drained node may be switched off at any moment. */

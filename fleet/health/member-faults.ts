@@ -13,12 +13,6 @@ export type MemberRecords = ReadonlyMap<string, MemberHealth | undefined>;
 const waitOrReadLog = (machine: string): string =>
   `${machine} repairs most faults within two minutes. If this one lasts, read the log there (journalctl -u troupe-machine, or run.log in the data directory)`;
 
-/** A node whose free disk space is not known runs a release that neither serves a record nor repairs itself. */
-const adviseRepair = (machine: string, freeDiskBytes: number | undefined): string =>
-  freeDiskBytes === undefined
-    ? `if this lasts, check the free disk space on ${machine}, and run \`troupe upgrade\` there first, because later releases repair themselves`
-    : waitOrReadLog(machine);
-
 /** The faults of one node, including those that show only in the other nodes' records. */
 export function findMemberFaults(machine: string, fleet: Fleet, records: MemberRecords): Fault[] {
   const record = records.get(machine);
@@ -39,7 +33,7 @@ export function findMemberFaults(machine: string, fleet: Fleet, records: MemberR
 }
 
 export const isDiskFull = ({ freeDiskBytes }: Pick<MemberHealth, 'freeDiskBytes'>): boolean =>
-  freeDiskBytes !== undefined && freeDiskBytes < FREE_DISK_BYTES_MIN;
+  freeDiskBytes < FREE_DISK_BYTES_MIN;
 
 /** The faults that a node's own record shows. A full disk comes first, because it explains the others. */
 export function findLocalFaults({ machine, parts, freeDiskBytes }: MemberHealth): Fault[] {
@@ -49,9 +43,9 @@ export function findLocalFaults({ machine, parts, freeDiskBytes }: MemberHealth)
     part,
     message: `${partTitle(part)} on ${machine} ${reason}`,
     isCatchingUp,
-    fix: isCatchingUp ? `wait until ${machine} has caught up` : adviseRepair(machine, freeDiskBytes),
+    fix: isCatchingUp ? `wait until ${machine} has caught up` : waitOrReadLog(machine),
   }));
-  if (freeDiskBytes === undefined || !isDiskFull({ freeDiskBytes })) return faults;
+  if (!isDiskFull({ freeDiskBytes })) return faults;
   const message = `the disk of ${machine} has only ${Math.floor(freeDiskBytes / MiB)} MiB free`;
   return [{ machine, part: 'disk', message, fix: `free disk space on ${machine}` }, ...faults];
 }

@@ -9,7 +9,7 @@ import { probeFailoverManager, probeRedis } from './probe-redis.js';
 import type { ProbeTarget } from './probe.js';
 
 /** Takes at most twice the deadline of a probe. Never rejects. */
-export async function probeMember(target: ProbeTarget): Promise<Omit<MemberHealth, 'timeMs'>> {
+export async function probeMember(target: ProbeTarget): Promise<Omit<MemberHealth, 'timeMs' | 'freeDiskBytes'>> {
   const { fleet } = target;
   const isVoter = !fleet.nonVoting;
   const hasFailover = isVoter && hasFailoverManagers(fleet);

@@ -68,7 +68,7 @@ export async function resumeSetup(
   await startMachine({ fleet: directory.file, data, ...start, progress }, runsControlPlane(fleet));
 }
 
-/** An earlier release did not notice a user without its group. */
+/** Creates the users and groups that the machine lacks. Idempotent. */
 export async function completeUsers(directory: FleetDirectory): Promise<void> {
   const fleet = directory.read();
   const isControl = localControlPlaneNode(fleet) !== undefined;

@@ -47,7 +47,7 @@ export function availabilityWarning(fleet: Fleet, controlPlaneNodes: number): st
   const first = fleet.controlMachines[0]!.name;
   const fix = 'run `troupe backup`, reset the control-plane nodes, and run `troupe restore`';
   if (!supportsFailover(fleet))
-    return `the cluster is not highly available, however many control-plane nodes it has: an earlier release created it without --store-address, so all writes stop while ${first} is down. To change that, ${fix}`;
+    return `the cluster is not highly available, however many control-plane nodes it has: it has neither a store address nor a store port, so all writes stop while ${first} is down. To change that, ${fix}`;
   if (fleet.storeAddress && !fleet.apiAddress)
     return `the API is not highly available: without --api-address, a kubeconfig names one machine. Put a load balancer in front of the control-plane nodes, or ${fix} with that flag`;
   if (controlPlaneNodes >= CONTROL_PLANE_NODES_MAX) return undefined;

@@ -107,6 +107,6 @@ async function waitUntilApplied(directory: FleetDirectory, wanted: PublicEndpoin
     if (facts && deepEqual(localControlPlaneNode(facts.fleet)?.publicEndpoint, wanted)) return;
   }
   throw new Error(
-    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read in its log whether the port is free (journalctl -u troupe-machine)`,
+    `the change is stored, but this node has not applied it: read in its log whether the port is free (journalctl -u troupe-machine)`,
   );
 }

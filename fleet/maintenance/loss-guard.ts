@@ -36,7 +36,7 @@ export async function requireSafeLoss(name: string, { judge, allowUnsafe, clock,
     const loss = await judge();
     if (!loss || loss.verdict === 'safe') return;
     // The only way to remove this doubt is to take each node out of service for its upgrade.
-    if (allowUnsafe || loss.awaitsUpgrade) return print(`Warning: ${describeLoss(name, loss)}`);
+    if (allowUnsafe) return print(`Warning: ${describeLoss(name, loss)}`);
     if (clock.monotonic() >= endMs)
       throw new Error(
         `cannot take ${name} out of service: ${loss.reasons.join('; ')}. Fix: ${loss.fix}. To risk an outage of the API instead, pass --allow-unsafe`,

@@ -103,7 +103,7 @@ async function changeClusterSettings(
  */
 function availabilityProblems(states: readonly NodeState[], changed: readonly string[]): readonly string[] {
   const outdated = states.filter(
-    ({ isOutdated, status }) => isOutdated || changed.some((flag) => status?.knownFlags.includes(flag) === false),
+    ({ status }) => changed.some((flag) => status?.knownFlags.includes(flag) === false),
   );
   if (outdated.length > 0)
     return outdated.map(({ name }) => `${name} runs a version without this setting: run \`troupe upgrade\` there`);

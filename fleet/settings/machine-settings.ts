@@ -64,7 +64,7 @@ export function changeMachineSettings(
     progress.print(
       `Changed ${changed.join(', ')} of ${name}. Its ${hasGateway ? 'gateway and node agent restart' : 'node agent restarts'} within ${(machine.site ? SECOND_WAVE_MS : SETTINGS_POLL_MS) / 1000} s. Pods keep running.`,
     );
-    // A machine that runs an earlier version would ignore it.
+    // An outdated worker may ignore it.
     const external = after.flags[EXTERNAL_ADDRESS_FLAG]?.at(-1) ?? machine.publicEndpoint?.externalAddress;
     if (wasReady)
       await progress.step('Waiting for the external IP', () =>

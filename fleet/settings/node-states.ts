@@ -1,7 +1,7 @@
 /** Fetches the settings revision that each control-plane node runs. */
 import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { fetchStatus, SettingsNotServedError, type SettingsStatus } from './settings-client.js';
+import { fetchStatus, type SettingsStatus } from './settings-client.js';
 
 export interface NodeState {
   readonly name: string;
@@ -10,8 +10,6 @@ export interface NodeState {
   /** Absent if the node did not respond. */
   readonly status?: SettingsStatus;
   readonly error?: string;
-  /** The node runs a release without fleet settings. */
-  readonly isOutdated?: boolean;
 }
 
 /** The state of each control-plane node, this one first and the non-voting ones last. Throws unless this one votes. */
@@ -26,7 +24,7 @@ export function nodeStates(directory: FleetDirectory): Promise<readonly NodeStat
   const states = [...voting.map(({ name, address }) => ({ name, address })), ...others].map((node) =>
     fetchStatus(directory, node.address).then(
       (status): NodeState => ({ ...node, status }),
-      (error: Error) => ({ ...node, error: error.message, isOutdated: error instanceof SettingsNotServedError }),
+      (error: Error) => ({ ...node, error: error.message }),
     ),
   );
   return Promise.all(states);

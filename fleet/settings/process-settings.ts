@@ -53,7 +53,6 @@ export function processSettings(all: SettingValues, role: ProcessRole, directory
   const { flags, files } = pickSettings(all, (flag) => settingCatalog().get(flag)?.roles.includes(role) === true);
   const args = Object.entries(flags).flatMap(([flag, values]) => {
     if (values.length === 0) return [flag];
-    // A process of an earlier version reads only the last occurrence of some lists.
     if (isListFlag(settingCatalog().get(flag)!.option)) return [`${flag}=${joinLists(values)}`];
     const isStored = (value: string) => isFileOf(flag, value) && value in files;
     return values.map((value) => `${flag}=${isStored(value) ? path.join(directory, value) : value}`);

@@ -21,7 +21,7 @@ export interface SettingsStatus {
   readonly failed: Readonly<Record<string, string>>;
 }
 
-/** The node runs a release without fleet settings, or has no record of the machine. */
+/** The node has no record of the machine. */
 export class SettingsNotServedError extends Error {}
 
 /** Only control-plane nodes have the password that this is derived from. */

@@ -1,7 +1,4 @@
-/**
- * Audit settings have their own files in `/etc/troupe`, because administrators may edit them there and releases without
- * fleet settings read them. Pure.
- */
+/** Audit settings have their own files in `/etc/troupe`, because administrators may edit them there. Pure. */
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 
 /** `audit.flags` holds one command-line argument per line. */

@@ -5,10 +5,11 @@ import type { ProxyVariables } from '../../bus/dial/proxy.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, parseFleetFile, localControlPlaneNode, fleetSecretFiles } from '../../schemas/fleet/machines.js';
+import { type Fleet, parseFleetFile, fleetSecretFiles } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type AuditFiles, auditFiles, parseAuditFiles, splitAuditFiles } from './audit-files.js';
+import { readFleetFileSettings } from '../../migrations/readers/fleet/state/fleet-file-settings.js';
 
 export class FleetDirectory {
   readonly directory: string;
@@ -71,10 +72,9 @@ export class FleetDirectory {
     }
   }
 
-  /** A cluster created by a release without fleet settings has only its audit files and its authorization mode. */
   readSettings(): FleetSettings {
     const audit = parseAuditFiles(this.readAudit());
-    const stored = existsSync(this.#settings) ? this.#storedSettings() : this.#settingsOfFleetFile();
+    const stored = existsSync(this.#settings) ? this.#storedSettings() : readFleetFileSettings(this.read());
     return { ...stored, flags: { ...stored.flags, ...audit.flags }, files: { ...stored.files, ...audit.files } };
   }
 
@@ -94,12 +94,6 @@ export class FleetDirectory {
       // The parser's message would quote the file, which contains keys.
     }
     throw new Error(`${this.#settings} is damaged: copy it from a control-plane node, or restore a backup`);
-  }
-
-  #settingsOfFleetFile(): FleetSettings {
-    const fleet = this.read();
-    const mode = localControlPlaneNode(fleet) && fleet.authorizationMode;
-    return { revision: 0, flags: mode ? { '--authorization-mode': [mode] } : {}, files: {} };
   }
 
   get #settings(): string {

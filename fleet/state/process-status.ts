@@ -26,9 +26,6 @@ const statusLinePattern = /^(host(?:-\d+)?|gateway|node): (.*\S)/;
 const exitLinePattern = /^([a-z\d-]+) exited \(/;
 const EXITS_MAX = 10;
 
-/** Version 0.1.0 sends no readiness notification, only this line. */
-const releasedReadyLine = / ready after /;
-
 /** A worker's monitor also writes this file, with `ready` and `last` only. */
 export const statusFileIn = (data: string): string => path.join(data, 'machine', 'told.json');
 
@@ -53,8 +50,7 @@ export class ProcessStatusFile {
     const latest = { ...last, [program]: message };
     if (message === STARTING) this.#status = { ready: others, last, failed: failedOthers };
     else this.#status = { ready, last: latest, failed: error === undefined ? failed : { ...failed, [program]: error } };
-    if (releasedReadyLine.test(message)) this.markReady(program);
-    else this.#write();
+    this.#write();
   }
 
   /** Records a process's readiness notification. */

@@ -34,6 +34,6 @@ export async function pollExternalAddress(
   throw new Error(
     last instanceof Error
       ? `the change is stored, but node ${name} cannot be read (${last.message}): run \`${doctor}\``
-      : `the change is stored, but the external IP of node ${name} has not changed: run \`${commandLine('upgrade')}\` there if it runs an earlier version, or else \`${doctor}\``,
+      : `the change is stored, but the external IP of node ${name} has not changed: run \`${commandLine('upgrade')}\` there if it is outdated, or else \`${doctor}\``,
   );
 }

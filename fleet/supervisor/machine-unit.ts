@@ -7,6 +7,7 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { OOM_SCORES } from '../../server/process/oom-scores.js';
 import { installStartScript } from '../versions/start-script.js';
+import { readFormerUnitArguments } from '../../migrations/readers/fleet/supervisor/former-unit.js';
 
 export const UNIT_NAME = 'troupe-machine.service';
 export const unitFile = `/etc/systemd/system/${UNIT_NAME}`;
@@ -52,9 +53,9 @@ export async function installMachineUnit(data: string, args: readonly string[]):
   await runVisibly('systemctl', ['daemon-reload']);
 }
 
-/** Replaces the unit of an earlier release, which a worker still has after it has upgraded itself. */
+/** Makes this fleet's unit use the start script, if it does not yet. Restarts nothing. */
 export async function updateMachineUnit(fleetFile: string, data: string): Promise<void> {
   const unit = existsSync(unitFile) ? readFileSync(unitFile, 'utf8') : '';
-  const args = /^ExecStart=.*main\.js (run --fleet .*)$/m.exec(unit)?.[1]?.split(' ');
+  const args = readFormerUnitArguments(unit);
   if (args?.[2] === fleetFile) await installMachineUnit(data, args);
 }

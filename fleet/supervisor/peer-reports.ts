@@ -37,8 +37,8 @@ export function applyCaCertificate(directory: FleetDirectory, { authorityPem }: 
 }
 
 /**
- * Whether a control-plane node's report may be older than what a worker has. Earlier versions report no revision, so a
- * tie goes to the first control-plane node.
+ * Whether a control-plane node's report may be older than what a worker has. A tie goes
+ * to the first control-plane node.
  */
 export function isOutdated(theirs: Fleet, ours: Fleet): boolean {
   const difference = eraOf(theirs) - eraOf(ours) || (theirs.revision ?? 0) - (ours.revision ?? 0);

@@ -18,7 +18,7 @@ export type NodeIngressProxy = ({ readonly addresses: readonly string[] } | { re
 };
 
 export const INGRESS_PROXY_CONDITION = 'EdgeReady';
-// Released versions parse the condition's message, so its wording must not change.
+// 0.3.0 parses the condition's message too, so its wording must not change.
 const SERVED = 'HTTP from outside is served at ';
 const ADDRESSES_MAX = 10;
 const TAKEN = '; listener ';

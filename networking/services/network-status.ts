@@ -30,7 +30,7 @@ export interface NetworkStatus {
   readonly frontsInAll: number;
   /** The probe results. Present only if the query names one Service. */
   readonly tried?: readonly ProbedEndpoint[];
-  /** The result of a new data path test. Present only with `test=true`, which older versions ignore. */
+  /** The result of a new data path test. Present only with `test=true`. */
   readonly dataPath?: DataPathReport | undefined;
 }
 

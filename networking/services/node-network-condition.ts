@@ -13,7 +13,7 @@ const SERVICES_CONDITION = 'ServicesRouted';
 
 const SERVED = 'ServicesAreServed';
 const UNSERVED = 'OnlyPodsAreConnected';
-// Released versions parse this part of the message, so its wording must not change.
+// 0.3.0 parses this part of the message too, so its wording must not change.
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 const REFUSED = '; external IPs are not routed where the control plane listens: ';
 const WITHHELD = '; Services do not get these ports, which Troupe reserves: ';
@@ -115,7 +115,7 @@ export const contestedAddressesOf = (node: Node): readonly string[] =>
 
 export const lostAddressesOf = (node: Node): readonly string[] => listAfter(LOST, node);
 
-/** Undefined for an agent of an earlier version. */
+/** Undefined if the condition names no loss. */
 export const lossTimeOf = (node: Node): string | undefined => listAfter(LOST_SINCE, node)[0];
 
 const listAfter = (words: string, node: Node): readonly string[] =>

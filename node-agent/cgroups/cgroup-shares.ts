@@ -79,7 +79,7 @@ class CgroupChanges {
     const exists = settings.some(({ file }) => this.#read(file) !== undefined);
     if (exists && unit.endsWith('.slice') && this.units.isRunning) {
       const properties = settings.map(({ property }) => property);
-      // Earlier versions wrote only the files.
+      // systemd overwrites the files at its next reload unless the unit has the same properties.
       if (!this.units.hasProperties(unit) || settings.some((setting) => this.#differs(setting)))
         yield () => this.units.setProperties(unit, properties);
     }

@@ -37,7 +37,7 @@ export async function removePodCgroup(parent: string, mount = CGROUP_MOUNT, unit
 
 /**
  * Run when an agent starts. From then on systemd stops empty pod slices itself, even while no agent runs. Those that
- * earlier versions left are stopped here.
+ * are empty already are stopped here.
  */
 export async function preparePodSlices(mount = CGROUP_MOUNT, units = new SystemdUnits()): Promise<void> {
   if (!units.isRunning) return;

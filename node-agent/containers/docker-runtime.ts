@@ -150,7 +150,7 @@ export class DockerRuntime implements ContainerRuntime {
     return runtimeInfo(info, here);
   }
 
-  /** In the background, because an earlier version may have left thousands of slices. */
+  /** In the background, because there may be thousands of empty slices. */
   private prepareSlices(): void {
     if (this.areSlicesPrepared) return;
     this.areSlicesPrepared = true;

@@ -7,7 +7,7 @@ import { SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
-import { saveEngineVolumes } from '../volumes/engine-volumes.js';
+import { saveEngineVolumes } from '../../migrations/readers/node-agent/volumes/engine-volumes.js';
 
 export interface ExistingPod {
   readonly sandboxes: Sandbox[];

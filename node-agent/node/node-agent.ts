@@ -42,6 +42,7 @@ import type { AgentRestarts } from '../../schemas/messages/agent-actor.js';
 import type { AgentContext } from './agent-context.js';
 import { AgentInstance } from './agent-instance.js';
 import { AgentSupervisor } from './agent-supervisor.js';
+import { recordMissingOwners } from '../../migrations/readers/node-agent/node/unowned-volumes.js';
 
 /** How long a restart waits for the killed instance's calls. It sends no heartbeats meanwhile, and 20 s make it NotReady. */
 const DRAIN_MS = 10_000;
@@ -302,8 +303,7 @@ export class NodeAgent {
     this.#identity.start(saved?.pods ?? []);
     if (this.#identity.mayAct) this.#listen();
     await this.#healing?.setEnabled(this.#identity.mayAct);
-    // Earlier releases recorded no owners, and these pods may have been deleted since.
-    if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
+    if (volumes.unclaimed) await recordMissingOwners(saved?.pods ?? [], (pod) => this.#recordVolumeOwner(pod));
     await instance.connect();
     this.#housekeeping?.start();
     this.#history?.start();

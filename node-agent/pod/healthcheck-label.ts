@@ -7,6 +7,7 @@ import { CONTAINER_OPTIONS, type ContainerOptions } from '../../schemas/stacks/c
 import type { ContainerState, ImageHealthcheck, ImageInfo } from '../containers/container-runtime.js';
 import type { Probe } from '../probes/run-probe.js';
 import { runtimeLabels } from './runtime-labels.js';
+import { readHealthcheckLabel } from '../../migrations/readers/node-agent/pod/inherited-healthcheck.js';
 
 /** Docker's defaults. */
 const DEFAULTS = { intervalMs: 30_000, timeoutMs: 30_000, startIntervalMs: 5_000, retries: 3 };
@@ -41,9 +42,6 @@ export function healthcheckLabel(
 export function withHealthcheck({ metadata }: Pod, container: Container, { labels }: ContainerState): Container {
   const text = labels[runtimeLabels.healthcheck];
   if (!text || metadata.annotations?.[CONTAINER_OPTIONS] === undefined) return container;
-  try {
-    return { ...container, readinessProbe: JSON.parse(text) };
-  } catch {
-    return container; // An agent of an older release created the container, which inherited the label from its image.
-  }
+  const readinessProbe = readHealthcheckLabel(text);
+  return readinessProbe ? { ...container, readinessProbe } : container;
 }

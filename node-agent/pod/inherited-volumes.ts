@@ -11,6 +11,7 @@ import type { StartRequest } from './container-starter.js';
 import { isSameService, waitWhile } from './earlier-writers.js';
 import type { PodServices } from './pod-services.js';
 import { parseTime } from '../../schemas/meta/time.js';
+import { adoptReplicaEmptyDirs } from '../../migrations/readers/node-agent/pod/replica-empty-dirs.js';
 
 const serviceOf = ({ metadata }: Pod): string => metadata.annotations?.[stackAnnotations.service] ?? '';
 
@@ -28,9 +29,7 @@ export async function recordVolumeOwner(services: PodServices, pod: Pod): Promis
   const owner = ownerOf(services, pod);
   const isDiscarded = annotations?.[stackAnnotations.discardVolumes] === uid;
   await unclaimed.setOwner(uid, isDiscarded ? undefined : owner);
-  // Earlier releases mounted the emptyDir itself.
-  for (const { name, mountPath } of replicaMountsOf(pod.spec))
-    await unclaimed.adopt(uid, name, directoryNameOf(pod.spec.containers[0]!, mountPath));
+  await adoptReplicaEmptyDirs(unclaimed, pod);
   if (isDiscarded) await unclaimed.discard((volume) => formatOwner(volume) === formatOwner(owner));
 }
 

@@ -4,7 +4,7 @@ import { CONTAINER_OPTIONS, type ContainerOptions } from '../../schemas/stacks/c
 import { readContainerOptions } from '../../schemas/stacks/read-container-options.js';
 import { ContainerConfigError } from './environment.js';
 
-/** Throws ContainerConfigError for an invalid annotation. An update is validated only if it changes the annotation. */
+/** Throws ContainerConfigError for an invalid annotation. Only its creation validates a pod's options. */
 export function optionsOf({ metadata, spec }: Pod, { name }: Container): ContainerOptions {
   const text = metadata.annotations?.[CONTAINER_OPTIONS];
   if (text === undefined) return {};

@@ -5,7 +5,7 @@
 import { PAUSED, pausedContainersOf } from '../../schemas/kinds/pod/paused-containers.js';
 import type { ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
-import { saveEngineVolumes } from '../volumes/engine-volumes.js';
+import { saveEngineVolumes } from '../../migrations/readers/node-agent/volumes/engine-volumes.js';
 import type { PodContainers } from './pod-containers.js';
 import { allContainerStatuses, containerNamed, restartsAfter } from './pod-facts.js';
 import { nextToStop } from './pod-plan.js';

@@ -13,7 +13,7 @@ import { nextToStop } from './pod-plan.js';
 import type { PodSandbox } from './pod-sandbox.js';
 import type { PodServices } from './pod-services.js';
 import { recordVolumeOwner } from './inherited-volumes.js';
-import { saveEngineVolumes } from '../volumes/engine-volumes.js';
+import { saveEngineVolumes } from '../../migrations/readers/node-agent/volumes/engine-volumes.js';
 
 export interface TerminatingPod {
   readonly uid: string;

@@ -8,6 +8,7 @@ import { compareQuantities } from '../../schemas/meta/quantity.js';
 import { containerNamed } from './pod-facts.js';
 import { isRunning, type ObservedContainer, type PodObservation } from './pod-observation.js';
 import { runtimeLabels } from './runtime-labels.js';
+import { readContainerResources } from '../../migrations/readers/node-agent/pod/unlabeled-resources.js';
 
 type Resources = NonNullable<Container['resources']>;
 
@@ -41,14 +42,12 @@ export function resizingOf(
   if (isUnchanged(pod) || !isRunning(observed)) return undefined;
   const given = observed?.resources ?? observed?.current.labels[runtimeLabels.resources];
   if (given === resourcesText(pod, container)) return undefined;
-  // Containers created by older versions have no resources label. Use the status from the API and apply the resources
-  // again.
-  const actual = given === undefined ? reportedResources(pod, container) : (JSON.parse(given) as Resources);
+  const { actual, isCertain } = readContainerResources(pod, container, given);
   const others = namesThatDiffer(effective(pod, container), actual);
-  if (others.length === 0 && given !== undefined) return undefined;
+  if (others.length === 0 && isCertain) return undefined;
   const own = ownOf(actual, container);
   const ownChanges = namesThatDiffer(container.resources ?? {}, own);
-  // Older versions did not apply pod-level limits to containers, so a missing one is added without a restart.
+  // A pod-level limit that the container lacks is added without a restart.
   return { has: own, changed: others.filter((name) => ownChanges.includes(name) || actual.limits?.[name]) };
 }
 
@@ -63,11 +62,6 @@ function ownOf(actual: Resources, { resources }: Container): Resources {
   const own = Object.entries(actual.limits).filter(([name]) => resources?.limits?.[name] !== undefined);
   const { limits: _, ...others } = actual;
   return own.length > 0 ? { ...others, limits: Object.fromEntries(own) } : others;
-}
-
-function reportedResources({ status }: Pod, { name, resources = {} }: Container): Resources {
-  const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
-  return statuses.find((candidate) => candidate.name === name)?.resources ?? resources;
 }
 
 const isSame = (a: string | number | undefined, b: string | number | undefined): boolean =>

@@ -8,7 +8,7 @@ import type { PodServices } from './pod-services.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { lostVolumesMessage, volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import { directoryNameOf } from '../volumes/unclaimed-names.js';
-import { saveEngineVolumes } from '../volumes/engine-volumes.js';
+import { saveEngineVolumes } from '../../migrations/readers/node-agent/volumes/engine-volumes.js';
 
 /** Each path costs a copy and a mount. */
 const PATHS_MAX = 64;

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { ipText, parseIp, parseIpRange, sizeOf } from '../go/ip-address.js';
 import type { ObjectKey, Service } from '../meta/object.js';
 
-/** The Service condition whose message names the announcing node. Release 0.2.0 may add ` after PREVIOUS_NODE`. */
+/** The Service condition whose message names the announcing node. */
 export const ANNOUNCED = 'troupe.dev/Announced';
 
 /** The Service condition whose message names the node that holds the address while the announcing one does not answer. */

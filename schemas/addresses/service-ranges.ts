@@ -4,7 +4,7 @@ import { type IpRange, ipRangeText, ipText, overlaps, parseIpRange } from '../go
 /** The name of the cluster's initial ServiceCIDR. Its IP families are those that Services can use. */
 export const DEFAULT_SERVICE_CIDR = 'kubernetes';
 
-/** The common Kubernetes default, and the range of every cluster created by an earlier version. */
+/** The common Kubernetes default, and the range of every cluster that has none recorded. */
 export const DEFAULT_SERVICE_RANGE = '10.96.0.0/12';
 /** Tried in order. The last is reserved for benchmarking, so it is free even if all of 10.0.0.0/8 is in use. */
 const CHOICES = [DEFAULT_SERVICE_RANGE, '10.112.0.0/12', '10.176.0.0/12', '10.240.0.0/12', '198.18.0.0/16'];

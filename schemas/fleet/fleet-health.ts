@@ -10,8 +10,6 @@ export interface Loss {
   /** Empty if the verdict is `safe`. */
   readonly reasons: readonly string[];
   readonly fix?: string | undefined;
-  /** The verdict is `unknown` only because a node's release does not report its free disk space. */
-  readonly awaitsUpgrade?: boolean | undefined;
 }
 
 /** Something that does not work. */

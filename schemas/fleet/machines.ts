@@ -73,7 +73,7 @@ export interface Fleet {
   readonly storeAddress?: VirtualIp;
   /**
    * Instead of `storeAddress`: the port that only the primary's node opens. The next number is used inside the kernel.
-   * Earlier releases created clusters with neither, whose primary is always on the first control-plane node.
+   * In a cluster with neither, the primary is always on the first control-plane node.
    */
   readonly storePort?: number | undefined;
   readonly apiAddress?: VirtualIp;

@@ -51,8 +51,7 @@ export interface MemberHealth {
   readonly routes: readonly string[];
   /** Absent if the node's Redis could not be read. */
   readonly addedServers?: readonly AddedServerHealth[] | undefined;
-  /** Absent if the node runs a release without health records, and was probed from outside. */
-  readonly freeDiskBytes?: number | undefined;
+  readonly freeDiskBytes: number;
   /** The node's clock when it sent the record. */
   readonly timeMs: number;
   /** How far the node's clock is ahead of the receiver's, which sets this field. */

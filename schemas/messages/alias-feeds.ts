@@ -10,7 +10,7 @@ export interface AliasItem {
   readonly network?: string;
 }
 
-/** Keyed like the feed of Services. Checks again, because a gateway of an older release stores any annotation. */
+/** Keyed like the feed of Services. Checks again, because an update keeps an invalid annotation that it does not change. */
 export const aliasFeed: NodeFeed<readonly AliasItem[]> = {
   name: 'service-aliases',
   type: 'services',

@@ -19,7 +19,7 @@ export const TRASH_RETENTION_MS = 24 * 3_600_000;
 /** Per node. Bounds the agent's memory; disk pressure bounds the bytes. */
 export const DELETED_VOLUMES_MAX = 1_000;
 
-/** What is needed to create a claim again. Only the names are known if an earlier release deleted the claim. */
+/** What is needed to create a claim again. Only the names are known if the claim's deletion was not recorded. */
 export interface DeletedClaim extends DeletionCause {
   readonly volume: string;
   readonly namespace: string;

@@ -335,7 +335,7 @@ export interface NodeAskProtocol {
   killActor(message: Record<string, never>): AgentRestarts;
   /** Creates the directory for a claim's volume if it does not exist, and returns its path. */
   makeFolder(message: VolumeDirectory): Promise<string>;
-  /** Erases the directory. Hosts of earlier releases omit `isPermanent`, and it then goes to the trash. Idempotent. */
+  /** Erases the directory. Without `isPermanent`, it only goes to the trash. Idempotent. */
   removeFolder(message: VolumeDirectory & { readonly isPermanent?: boolean }): Promise<void>;
   /** Moves the directory to the trash. Idempotent. */
   trashFolder(message: DeletedClaim): Promise<void>;

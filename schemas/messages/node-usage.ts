@@ -14,7 +14,7 @@ export interface ContainerTotals extends UsageTotals {
   readonly name: string;
 }
 
-/** The file system of a node's data directory. Agents of earlier releases do not report it. */
+/** The file system of a node's data directory. */
 export interface DiskSpace {
   readonly availableBytes: number;
   readonly capacityBytes: number;

@@ -41,7 +41,7 @@ export interface ServiceItem {
   readonly internalPolicy?: 'Local';
   readonly externalPolicy?: 'Local';
   readonly healthCheckNodePort?: number;
-  /** `publishNotReadyAddresses`. Hosts up to 0.2.0 do not send it. */
+  /** `publishNotReadyAddresses`. */
   readonly publishesUnready?: true;
   /** The node that announces the load balancer IP on the local network (schemas/addresses/balancer-pool.ts). */
   readonly announcer?: string;

@@ -1,4 +1,4 @@
-/** Trace context and spans on the bus. Processes of earlier releases ignore the context. */
+/** Trace context and spans on the bus. */
 
 /** W3C `traceparent` values, by the address of the object that each is about, such as `pods/default/web`. */
 export type TraceParents = Readonly<Record<string, string>>;

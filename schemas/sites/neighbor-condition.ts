@@ -36,7 +36,7 @@ export function findingsText({ lost, mute, unattended = [], isCutOff }: Neighbor
   ].join('; ');
 }
 
-/** Returns undefined if the node watches no other, as a simulated node or one of an earlier release outside sites. */
+/** Returns undefined if the node watches no other, as a simulated node. */
 export function findingsOf({ status }: Node): NeighborFindings | undefined {
   const condition =
     conditionOf(status?.conditions, NEIGHBORS_CONDITION) ?? conditionOf(status?.conditions, PEERS_CONDITION);

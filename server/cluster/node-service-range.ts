@@ -7,7 +7,6 @@ import path from 'node:path';
 import type { UpLink } from '../../node-agent/node/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { StatusError } from '../../schemas/errors.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
 import { type MachineDependencies, describeRegistrationError } from '../node/machine.js';
@@ -47,7 +46,7 @@ export async function warnIfServiceRangeChanged(
   own: string,
   { progress, dataDirectory }: Dependencies,
 ): Promise<void> {
-  const range = await requestServiceRange(link).catch(() => own);
+  const range = await link.ask('serviceRange', {}).catch(() => own);
   if (range === own) return;
   const down = commandLine('down', ['--purge', ...dataFlag(dataDirectory)]);
   progress.print(
@@ -69,15 +68,5 @@ async function requestUntilAnswered(link: Link, { clock, progress }: Dependencie
       isReported = isDue;
     }
     await sleep(clock, pauseMs);
-  }
-}
-
-/** Hosts of older releases reject this request. Their clusters use the default CIDR. */
-async function requestServiceRange(link: Link): Promise<string> {
-  try {
-    return await link.ask('serviceRange', {});
-  } catch (error) {
-    if (error instanceof StatusError && error.code === 400) return DEFAULT_SERVICE_RANGE;
-    throw error;
   }
 }

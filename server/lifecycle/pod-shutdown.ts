@@ -9,7 +9,7 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import type { Progress } from '../process/progress.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
-import { saveEngineVolumes } from '../../node-agent/volumes/engine-volumes.js';
+import { saveEngineVolumes } from '../../migrations/readers/node-agent/volumes/engine-volumes.js';
 import { PodDirectories } from '../../node-agent/volumes/pod-directories.js';
 import { VolumeFiller } from '../../node-agent/volumes/volume-filler.js';
 import type { Pod } from '../../schemas/meta/object.js';

@@ -18,7 +18,7 @@ const DEADLINE_MS = 45_000;
 const POLL_MS = 50;
 
 export interface DataPathState {
-  /** The agent that handles TEST_SIGNAL. The signal would kill an agent of an older version. */
+  /** The agent that handles TEST_SIGNAL. The signal would kill any other process. */
   readonly pid?: number | undefined;
   /** The number of tests that TEST_SIGNAL requested and that have finished. */
   readonly requests: number;

@@ -1,6 +1,6 @@
 /** Opens the files from which a node agent starts while its control plane is unreachable. */
 import path from 'node:path';
-import { importReleasedRecords } from '../../node-agent/dns/released-records.js';
+import { importReleasedRecords } from '../../migrations/readers/node-agent/dns/released-records.js';
 import { CacheDirectory } from '../../node-agent/offline/cache-directory.js';
 import type { ReportDamage } from '../../node-agent/offline/checkpoint-file.js';
 import type { MachineDependencies } from './machine.js';

@@ -13,7 +13,7 @@ export async function openFirewall(options: NodeFirewallOptions): Promise<Machin
   return Firewall.open(options);
 }
 
-/** Also removes the rules of older versions. Idempotent. Rejects with one line if rules remain. */
+/** Idempotent. Rejects with one line if rules remain. */
 export async function removeFirewallOf(dataDirectory: string, clusterId: string): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const [{ nodeOwner }, { removeFirewallRules }, { loadDnsAddress }] = await Promise.all([

@@ -30,7 +30,7 @@ export interface PersistedMachine extends PersistedSettings {
 }
 
 /**
- * The settings of the last start. Absent for a standalone agent, and in clusters of older versions. The log archive's
+ * The settings of the last start. Absent for a standalone agent. The log archive's
  * limits are among them so that omitting a flag deletes no logs.
  */
 export interface PersistedSettings extends LogArchiveFlags {
@@ -46,7 +46,7 @@ export const machineFiles = ['machine.json', 'node-shapes.yaml'] as const;
 const [machineFile, shapesCopy] = machineFiles;
 
 export function readPersistedMachine(dataDirectory: string): PersistedMachine | undefined {
-  return tryReadJson(path.join(dataDirectory, machineFile)); // Older versions did not write this file.
+  return tryReadJson(path.join(dataDirectory, machineFile));
 }
 
 type RuntimeChoice = Pick<MachineOptions, 'runtime'> & Pick<PersistedMachine, 'externalNetwork'>;

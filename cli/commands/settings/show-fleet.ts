@@ -38,8 +38,8 @@ export async function listSettings(options: MachinesOptions): Promise<void> {
     print(`\n${columnsOf([['CONTROL-PLANE NODE', 'STATE'], ...Object.entries(controlPlane)]).join('\n')}`);
 }
 
-function describe({ status, error, isOutdated }: NodeState): string {
-  if (!status) return isOutdated ? 'runs a version without settings' : `unreachable (${error})`;
+function describe({ status, error }: NodeState): string {
+  if (!status) return `unreachable (${error})`;
   const pending = Object.keys(status.pending);
   return `revision ${status.settings.revision}, ${pending.length > 0 ? `waiting for ${pending.join(', ')}` : 'ready'}`;
 }

@@ -11,7 +11,7 @@ import { poll } from '../../data/use-json.js';
 
 export interface Usage extends Pick<ResourceAmounts, 'cpuMillis' | 'memoryBytes'> {
   readonly name: string;
-  /** Undefined for a container, and for a node of an earlier release. */
+  /** Undefined for a container, and for a node that reports no disk. */
   readonly disk: DiskSpace | undefined;
 }
 

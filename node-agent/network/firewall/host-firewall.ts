@@ -4,7 +4,8 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { canonicalRules, type FirewallOwner, type FirewallRule, familyOf } from './firewall-rule.js';
 import { isFirewalldActive } from './firewalld-bus.js';
 import { applyFirewalld, removePolicyFiles } from './firewalld-firewall.js';
-import { applyIptables, type FormerRules } from './iptables-firewall.js';
+import { applyIptables } from './iptables-firewall.js';
+import type { FormerRules } from '../../../migrations/readers/node-agent/network/firewall/former-rules.js';
 
 /** A check that finds nothing to do runs `iptables -S`, and with firewalld one query for each policy. */
 const CHECK_MS = 30_000;

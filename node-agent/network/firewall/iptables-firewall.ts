@@ -2,10 +2,10 @@
 import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import type { IpFamily } from '../../../schemas/go/ip-address.js';
 import { runExecutable } from '../executables.js';
-import { wireguardDevice } from '../machines/peer-routes.js';
 import { type FilterTable, parseFilterTable, planChanges } from './filter-table.js';
 import { type FirewallOwner, type FirewallRule, familyOf } from './firewall-rule.js';
 import { ownChains } from './iptables-chains.js';
+import { formerLines, type FormerRules } from '../../../migrations/readers/node-agent/network/firewall/former-rules.js';
 
 export const IPTABLES: Readonly<Record<IpFamily, string>> = { IPv4: 'iptables', IPv6: 'ip6tables' };
 
@@ -13,12 +13,6 @@ export const IPTABLES: Readonly<Record<IpFamily, string>> = { IPv4: 'iptables', 
 export async function readFilterTable(family: IpFamily): Promise<FilterTable | undefined> {
   if (!findSystemExecutable(IPTABLES[family])) return undefined;
   return parseFilterTable(await runExecutable(IPTABLES[family], ['-w', '-S']));
-}
-
-/** What a node used before it had chains of its own. */
-export interface FormerRules {
-  readonly pods?: readonly string[] | undefined;
-  readonly dns?: string | undefined;
 }
 
 /** Makes the owner's chains of one family contain exactly `rules`, in one transaction. Idempotent. */
@@ -37,13 +31,4 @@ export async function applyIptables(
   const lines = table ? planChanges(table, ownChains(owner, own), obsolete) : [];
   if (lines.length > 0)
     await runExecutable(`${IPTABLES[family]}-restore`, ['-w', '--noflush'], `*filter\n${lines.join('\n')}\nCOMMIT\n`);
-}
-
-function formerLines({ mark }: FirewallOwner, { pods = [], dns }: FormerRules): readonly string[] {
-  const device = wireguardDevice(mark);
-  const matches = [...pods.flatMap((range) => [`-s ${range}`, `-d ${range}`]), `-i ${device}`, `-o ${device}`];
-  return [
-    ...['DOCKER-USER', 'FORWARD'].flatMap((chain) => matches.map((match) => `${chain} ${match} -j ACCEPT`)),
-    ...(dns ? ['udp', 'tcp'] : []).map((kind) => `INPUT -d ${dns}/32 -p ${kind} -m ${kind} --dport 53 -j ACCEPT`),
-  ];
 }

@@ -147,20 +147,6 @@ check('a draining server completes the query that it has read', async (t) => {
   t.is(await ask(DB), DB_ADDRESS);
 });
 
-check('the holder frees the port for an older release, but not for a backup', async (t) => {
-  const { dataDirectory, hold, ask, isPortFree } = await aNode(t);
-  const [file, script] = [addressFile(dataDirectory), path.join(dataDirectory, 'main.js')];
-  writeFileSync(script, 'process.getBuiltinModule("fs").readFileSync(process.argv[3])');
-  await (await hold())();
-  await promisify(execFile)(process.execPath, [script, 'backup', file]);
-  t.is(await ask(DB), DB_ADDRESS);
-  // The holder takes its lease again between two requests.
-  for (let call = 0; call < 2; call++) await callHolder(dataDirectory, 'address');
-  t.false(isPortFree());
-  await promisify(execFile)(process.execPath, [script, 'up', file]);
-  t.true(isPortFree());
-});
-
 check('the holder exits on request, without its data directory, and without pods', async (t) => {
   const [stopped, deleted, empty] = [await aNode(t), await aNode(t), await aNode(t)];
   for (const { hold } of [stopped, deleted]) await (await hold())();

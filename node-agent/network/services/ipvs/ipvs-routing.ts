@@ -27,7 +27,7 @@ export async function ensureIpvsSettings(): Promise<void> {
   for (const file of IPVS_SETTINGS) if ((await readFile(file, 'utf8')).trim() !== '1') await writeFile(file, '1');
 }
 
-/** Idempotent. Replaces the rules of older versions without a gap. */
+/** Idempotent. Replaces an equal rule of another protocol without a gap. */
 export async function ensureIpvsRouting(): Promise<void> {
   const route = `route replace local default dev lo table ${ROUTES} proto ${PROTOCOL}`;
   const listed = await runExecutable('ip', ['-details', '-batch', '-'], `${route}\nrule list\n`);

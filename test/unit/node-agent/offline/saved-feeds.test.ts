@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { recordsFile } from '../../../../node-agent/dns/dns-files.js';
-import { importReleasedRecords } from '../../../../node-agent/dns/released-records.js';
+import { importReleasedRecords } from '../../../../migrations/readers/node-agent/dns/released-records.js';
 import { FeedSubscriptions } from '../../../../node-agent/feeds/feed-subscriptions.js';
 import type { SubscribedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
 import type { OfflineCache } from '../../../../node-agent/offline/cache-directory.js';

@@ -1,7 +1,7 @@
 /** Saves the VOLUME paths of a stack's Job that an earlier release left to Docker, which deletes them with the container. */
-import type { ContainerRuntime, ContainerState } from '../containers/container-runtime.js';
-import type { PodVolumes } from './pod-volumes.js';
-import { directoryNameOf } from './unclaimed-names.js';
+import type { ContainerRuntime, ContainerState } from '../../../../node-agent/containers/container-runtime.js';
+import type { PodVolumes } from '../../../../node-agent/volumes/pod-volumes.js';
+import { directoryNameOf } from '../../../../node-agent/volumes/unclaimed-names.js';
 
 /** Copies them into their pod's directories, unless those have data. The containers must have stopped. Idempotent. */
 export async function saveEngineVolumes(

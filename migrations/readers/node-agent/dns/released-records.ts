@@ -1,12 +1,12 @@
 /** Reads `dns-records.json`, in which earlier releases saved the three feeds of the DNS server, without positions. */
 import { readFile, rm } from 'node:fs/promises';
-import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
-import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
-import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
-import type { SavedFeed } from '../feeds/subscribed-feed.js';
-import type { OfflineCache } from '../offline/cache-directory.js';
-import type { ReportDamage } from '../offline/checkpoint-file.js';
-import { recordsFile } from './dns-files.js';
+import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
+import { INITIAL_POSITION } from '../../../../schemas/messages/node-link-feeds.js';
+import { endpointSliceFeed, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
+import type { SavedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
+import type { OfflineCache } from '../../../../node-agent/offline/cache-directory.js';
+import type { ReportDamage } from '../../../../node-agent/offline/checkpoint-file.js';
+import { recordsFile } from '../../../../node-agent/dns/dns-files.js';
 
 const FEEDS = { services: serviceFeed, ends: endpointSliceFeed, namespaces: namespaceFeed };
 
