@@ -175,7 +175,8 @@ export class PodFeed {
         removed.set(entry.uid, { namespace: entry.namespace ?? '', name: entry.name, uid: entry.uid });
         pods.delete(key);
         this.#forget(key);
-      } else if (this.agent.takes(entry.object as Pod) && this.#tryRemember(key, entry.object as Pod)) pods.set(key, entry.object as Pod);
+      } else if (this.agent.takes(entry.object as Pod) && this.#tryRemember(key, entry.object as Pod))
+        pods.set(key, entry.object as Pod);
     }
     return { pods: [...pods.values()], removed: [...removed.values()] };
   }

@@ -85,13 +85,23 @@ export async function findJoinServer(token: JoinToken, nowMs: number, variables?
     if (token.untilMs <= response.timeMs)
       throw new Error(`${describeExpiry(token.untilMs, response.timeMs)}: ${newTokenHint}`);
     const facts = await fetchVerifiedFacts(route, JSON.parse(response.body));
-    const versionProblem = findClusterVersionProblem(address, facts);
+    const versionProblem = findClusterVersionProblem(address, facts.version ?? (await inferVersion(route, facts)));
     if (versionProblem !== undefined) throw new Error(versionProblem);
     return { ...route, facts, localAddress: response.localAddress };
   }
   throw new Error(
     `failed to reach a control-plane node (${errors.join('; ')}): check that its firewall allows the port`,
   );
+}
+
+/**
+ * 0.3.0 reports no version, but is the first to serve `/health`, which it denies to this machine. A public endpoint
+ * does not serve that path, so only the node agent can tell 0.3.0 from the build before it there.
+ */
+async function inferVersion({ address, tunnel, proxy }: Route, facts: FleetFacts): Promise<string | undefined> {
+  if (tunnel === 'public') return facts.hasNetworkCheck ? '0.3.0' : undefined;
+  const options = { trust: { ca: facts.authorityPem }, proxy, signal: AbortSignal.timeout(SLOW_LINK_TIMEOUT_MS) };
+  return (await sendRequest(address, '/health', options)).code === 404 ? undefined : '0.3.0';
 }
 
 /** The response may come from anything on the way, such as a captive portal. */
@@ -126,7 +136,12 @@ export async function requestJoin(
     trust: { ca: facts.authorityPem },
     method: 'POST',
     authorize: (socket) => createMachineProof(directory, socket),
-    body: JSON.stringify({ ...wanted, version: release.version, knowsStorePort: true, ...(tunnel && { usesTunnel: true }) }),
+    body: JSON.stringify({
+      ...wanted,
+      version: release.version,
+      knowsStorePort: true,
+      ...(tunnel && { usesTunnel: true }),
+    }),
     proxy,
     signal: AbortSignal.timeout(joinDeadlineMs),
   });

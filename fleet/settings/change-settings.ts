@@ -102,9 +102,7 @@ async function changeClusterSettings(
  * every node, because a node that missed a new key could not read the store.
  */
 function availabilityProblems(states: readonly NodeState[], changed: readonly string[]): readonly string[] {
-  const outdated = states.filter(
-    ({ status }) => changed.some((flag) => status?.knownFlags.includes(flag) === false),
-  );
+  const outdated = states.filter(({ status }) => changed.some((flag) => status?.knownFlags.includes(flag) === false));
   if (outdated.length > 0)
     return outdated.map(({ name }) => `${name} runs a version without this setting: run \`troupe upgrade\` there`);
   const needsAll = changed.includes(ENCRYPTION_FLAG);

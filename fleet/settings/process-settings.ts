@@ -2,7 +2,6 @@
 import path from 'node:path';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { isListFlag, joinLists } from '../../server/flags/list-flag.js';
 import { type ProcessRole, settingCatalog } from './setting-flags.js';
 import { auditFiles } from '../state/audit-files.js';
 
@@ -53,7 +52,6 @@ export function processSettings(all: SettingValues, role: ProcessRole, directory
   const { flags, files } = pickSettings(all, (flag) => settingCatalog().get(flag)?.roles.includes(role) === true);
   const args = Object.entries(flags).flatMap(([flag, values]) => {
     if (values.length === 0) return [flag];
-    if (isListFlag(settingCatalog().get(flag)!.option)) return [`${flag}=${joinLists(values)}`];
     const isStored = (value: string) => isFileOf(flag, value) && value in files;
     return values.map((value) => `${flag}=${isStored(value) ? path.join(directory, value) : value}`);
   });

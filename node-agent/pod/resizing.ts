@@ -42,7 +42,7 @@ export function resizingOf(
   if (isUnchanged(pod) || !isRunning(observed)) return undefined;
   const given = observed?.resources ?? observed?.current.labels[runtimeLabels.resources];
   if (given === resourcesText(pod, container)) return undefined;
-  const { actual, isCertain } = readContainerResources(pod, container, given);
+  const { actual, isCertain } = readContainerResources(given, () => reportedResources(pod, container));
   const others = namesThatDiffer(effective(pod, container), actual);
   if (others.length === 0 && isCertain) return undefined;
   const own = ownOf(actual, container);
@@ -62,6 +62,11 @@ function ownOf(actual: Resources, { resources }: Container): Resources {
   const own = Object.entries(actual.limits).filter(([name]) => resources?.limits?.[name] !== undefined);
   const { limits: _, ...others } = actual;
   return own.length > 0 ? { ...others, limits: Object.fromEntries(own) } : others;
+}
+
+function reportedResources({ status }: Pod, { name, resources = {} }: Container): Resources {
+  const statuses = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
+  return statuses.find((candidate) => candidate.name === name)?.resources ?? resources;
 }
 
 const isSame = (a: string | number | undefined, b: string | number | undefined): boolean =>

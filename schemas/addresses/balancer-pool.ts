@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import { ipText, parseIp, parseIpRange, sizeOf } from '../go/ip-address.js';
 import type { ObjectKey, Service } from '../meta/object.js';
+import { readAnnouncerName } from '../../migrations/readers/schemas/addresses/announcer-name.js';
 
 /** The Service condition whose message names the announcing node. */
 export const ANNOUNCED = 'troupe.dev/Announced';
@@ -119,7 +120,7 @@ export function chooseAnnouncer(
   nodes: readonly PoolNode[],
   endpointNodes: ReadonlySet<string> | undefined,
 ): string | undefined {
-  const [current = ''] = announcer.split(' ');
+  const current = readAnnouncerName(announcer);
   const eligible = rankEligible(key, nodes, endpointNodes);
   if (eligible.includes(current)) return announcer;
   const [next] = eligible;
@@ -135,7 +136,7 @@ export function chooseStandby(
   endpointNodes: ReadonlySet<string> | undefined,
 ): string | undefined {
   if (announcer === undefined) return undefined;
-  const [current] = announcer.split(' ');
+  const current = readAnnouncerName(announcer);
   return rankEligible(key, nodes, endpointNodes).find((name) => name !== current);
 }
 

@@ -10,7 +10,7 @@ export interface AliasItem {
   readonly network?: string;
 }
 
-/** Keyed like the feed of Services. Checks again, because an update keeps an invalid annotation that it does not change. */
+/** Keyed like the feed of Services. Checks again, because a stored Service is validated only when it is written. */
 export const aliasFeed: NodeFeed<readonly AliasItem[]> = {
   name: 'service-aliases',
   type: 'services',

@@ -60,7 +60,7 @@ async function requestUntilAnswered(link: Link, { clock, progress }: Dependencie
   for (;;) {
     const pauseMs = backoff.next();
     try {
-      return await requestServiceRange(link);
+      return await link.ask('serviceRange', {});
     } catch (error) {
       const isDue = pauseMs >= PAUSE_MS.toSay;
       if (isDue && !isReported && error instanceof Error)

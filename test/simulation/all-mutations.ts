@@ -22,6 +22,7 @@ import { federationMutations } from './federation/federation-mutations.js';
 import { mistakeMutations } from './mistakes/mistake-mutations.js';
 import { reconnectMutations } from './reconnects/reconnect-mutations.js';
 import { cloneMutations } from './clones/clone-mutations.js';
+import { outdatedMutations } from './outdated/outdated-mutations.js';
 import { agentMutations } from './agents/agent-mutations.js';
 import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
@@ -58,6 +59,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...mistakeMutations.map((mutation) => ({ ...mutation, by: 'mistakes' as const })),
   ...reconnectMutations.map((mutation) => ({ ...mutation, by: 'reconnects' as const })),
   ...cloneMutations.map((mutation) => ({ ...mutation, by: 'clones' as const })),
+  ...outdatedMutations.map((mutation) => ({ ...mutation, by: 'outdated' as const })),
   ...agentMutations.map((mutation) => ({ ...mutation, by: 'agents' as const })),
   ...replacementMutations.map((mutation) => ({ ...mutation, by: 'replacement' as const })),
   ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),

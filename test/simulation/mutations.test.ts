@@ -38,6 +38,7 @@ for (const kind of sized({
     'copies',
     'mistakes',
     'clones',
+    'outdated',
     'agents',
   ],
 })) {

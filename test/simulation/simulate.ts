@@ -27,6 +27,7 @@ interface Options {
   readonly sinks?: true;
   readonly reconnects?: true;
   readonly clones?: true;
+  readonly outdated?: true;
   readonly agents?: true;
   readonly replacement?: true;
   readonly aging?: true;
@@ -61,6 +62,7 @@ const values = new Command('npm run simulate --')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--reconnects', 'Simulate many agents that reconnect to a slow host')
   .option('--clones', "Simulate a copy of a node's disk that boots as a second machine")
+  .option('--outdated', 'Simulate a node whose agent is older than the previous release')
   .option('--agents', 'Simulate node agents that are killed as actors during rollouts')
   .option('--replacement', "Simulate the replacement of a failed node's pods, and their return")
   .option('--aging', 'Simulate 400 days of expiry and renewal')
@@ -112,6 +114,7 @@ const kind: SimulationKind =
       'backups',
       'reconnects',
       'clones',
+      'outdated',
       'agents',
       'replacement',
       'aging',

@@ -12,6 +12,7 @@ import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
 import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
 import { runCloneSimulation } from './clones/run-clone-simulation.js';
+import { runOutdatedSimulation } from './outdated/run-outdated-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
 import { runAgentSimulation } from './agents/run-agent-simulation.js';
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
@@ -52,6 +53,7 @@ export interface SeedReport {
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
  * - `reconnects`: a single-process cluster that is too slow for its many agents.
  * - `clones`: a single-process cluster with a node whose disk is copied.
+ * - `outdated`: a single-process cluster with a node whose agent has an unsupported version.
  * - `agents`: a single-process cluster whose node agents are killed as actors during rollouts.
  * - `replacement`: a single-process cluster with a node that fails, and scripted findings of its neighbors.
  * - `aging`: a single-process cluster whose clock jumps through 400 days.
@@ -76,6 +78,7 @@ export type SimulationKind =
   | 'mistakes'
   | 'reconnects'
   | 'clones'
+  | 'outdated'
   | 'agents'
   | 'replacement'
   | 'aging'
@@ -100,6 +103,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   mistakes: runMistakeSimulation,
   reconnects: runReconnectSimulation,
   clones: runCloneSimulation,
+  outdated: runOutdatedSimulation,
   agents: runAgentSimulation,
   replacement: runReplacementSimulation,
   aging: runAgingSimulation,

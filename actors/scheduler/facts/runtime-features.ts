@@ -13,7 +13,6 @@ export const runtimeFeature = {
   resourceClaims: 'agent/ResourceClaims',
 } as const;
 
-
 /** A node that reports nothing about its runtime, such as a simulated one, is not excluded. */
 export function runtimeFeaturesOf(status: Node['status']): readonly string[] {
   if (!status?.features && !status?.runtimeHandlers) return Object.values(runtimeFeature);

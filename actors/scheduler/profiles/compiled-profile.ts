@@ -63,7 +63,8 @@ function compileEligibility({ filters, addedAffinity }: SchedulerProfile): Eligi
   ].map((name) => filters.includes(name));
   const enforced = affinity ? addedAffinity?.requiredTerms : undefined;
   return (node, request) => {
-    const failure = checkAgentVersion(node) || (cordon && checkCordon(node, request)) || (taints && checkTaints(node, request));
+    const failure =
+      checkAgentVersion(node) || (cordon && checkCordon(node, request)) || (taints && checkTaints(node, request));
     if (failure) return failure;
     if (enforced && !enforced.some((term) => matchesTerm(term, node))) return NOT_ENFORCED;
     return (

@@ -143,9 +143,7 @@ async function reachabilityFinding(directory: FleetDirectory, fleet: Fleet): Pro
 
 async function settingsFinding(directory: FleetDirectory): Promise<Finding> {
   const states = await nodeStates(directory);
-  const revisions = new Set(
-    states.flatMap(({ status }) => status?.settings.revision ?? []),
-  );
+  const revisions = new Set(states.flatMap(({ status }) => status?.settings.revision ?? []));
   if (revisions.size <= 1) return ok('settings', 'all reachable control-plane nodes have the same settings');
   return warn('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
 }

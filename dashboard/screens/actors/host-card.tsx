@@ -60,9 +60,7 @@ export function HostCard({ host, groups, arrivals, isOnly }: HostCardProps): Rea
       }
     >
       {host.lease === 'silent' ? (
-        <p className="muted">
-          This host holds a lease but does not answer. It may be paused or cut off.
-        </p>
+        <p className="muted">This host holds a lease but does not answer. It may be paused or cut off.</p>
       ) : (
         <ShardMap groups={groups} arrivals={arrivals} />
       )}

@@ -4,7 +4,12 @@ import { INGRESS_PROXY_CONDITION } from '../../../networking/proxy/node-conditio
 import { DATA_PATH_CONDITION } from '../../../networking/services/data-path.js';
 import { takenPortsOf } from '../../../networking/services/node-network-condition.js';
 import { hasExternalNetwork } from '../../../schemas/addresses/pod-ranges.js';
-import { AGENT_OUTDATED, describeOutdatedNode, isOutdatedNode, UPGRADE_NODE_ADVICE } from '../../../schemas/kinds/core/outdated-node.js';
+import {
+  AGENT_OUTDATED,
+  describeOutdatedNode,
+  isOutdatedNode,
+  UPGRADE_NODE_ADVICE,
+} from '../../../schemas/kinds/core/outdated-node.js';
 import { DUPLICATE_MACHINE } from '../../../schemas/messages/node-identity.js';
 import type { KubeObject, Node, Secret, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';

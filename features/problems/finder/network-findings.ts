@@ -15,6 +15,7 @@ import type { KubeObject, Node } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { conditionWith, type Finding, sinceOf, timeOr } from './finding.js';
+import { readAnnouncerName } from '../../../migrations/readers/schemas/addresses/announcer-name.js';
 
 /** The endpoints of a Service that could have this many are not counted, so most searches read no EndpointSlices. */
 const ENDPOINTS_MAX = 50_000;
@@ -64,7 +65,8 @@ function tooLarge(object: KubeObject, service: ServiceItem): Finding {
 const announcedMsOf = (service: KubeObject): number => sinceOf(service, conditionWith(service, ANNOUNCED, 'True'));
 
 function undeliveredAddress(object: KubeObject, { announcer = '', gatewayIP, balancerIPs }: ServiceItem): Finding {
-  const [[holder], address = ''] = [announcer.split(' '), gatewayIP ?? balancerIPs?.[0]];
+  const holder = readAnnouncerName(announcer);
+  const address = gatewayIP ?? balancerIPs?.[0] ?? '';
   return {
     reason: 'LoadBalancerUnreachable',
     sinceMs: announcedMsOf(object),
@@ -79,7 +81,8 @@ function undeliveredAddress(object: KubeObject, { announcer = '', gatewayIP, bal
 }
 
 function contestedAddress(object: KubeObject, { announcer = '', gatewayIP, balancerIPs }: ServiceItem): Finding {
-  const [[holder], address = ''] = [announcer.split(' '), gatewayIP ?? balancerIPs?.[0]];
+  const holder = readAnnouncerName(announcer);
+  const address = gatewayIP ?? balancerIPs?.[0] ?? '';
   return {
     reason: 'LoadBalancerAddressInUse',
     sinceMs: announcedMsOf(object),

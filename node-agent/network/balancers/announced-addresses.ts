@@ -22,6 +22,7 @@ import { AnnouncingLease } from './announcing-lease.js';
 import { DeliveryTests } from './delivery-tests.js';
 import { findOtherHolder } from './find-other-holder.js';
 import { peerAnswers } from './peer-answers.js';
+import { readAnnouncerName } from '../../../migrations/readers/schemas/addresses/announcer-name.js';
 
 export interface AnnouncerDependencies {
   readonly feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>;
@@ -112,7 +113,7 @@ export class AnnouncedAddresses {
     const watched = new Set<string>();
     const own = this.deps.location.node;
     for (const { announcer = '', standby, balancerIPs = [], gatewayIP } of this.#services.items.values()) {
-      const [node = ''] = announcer.split(' ');
+      const node = readAnnouncerName(announcer);
       if (standby === own) watched.add(node);
       if (node === own || (standby === own && this.#announcers.isGone(node)))
         for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) wanted.add(ip);

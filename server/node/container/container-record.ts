@@ -11,7 +11,7 @@ export interface ContainerRecord {
   readonly docker: DockerAddress;
   /** The value of `--edge-ports`. */
   readonly edgePorts: string;
-  /** The data directory that owns the node's volume. Absent if an older version last started the cluster. */
+  /** The data directory that owns the node's volume. If it is not recorded, no copy is detected. */
   readonly directory?: string;
 }
 

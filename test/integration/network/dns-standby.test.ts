@@ -1,10 +1,7 @@
 /** The holder and the standby server, as real processes on a loopback port. */
-import { execFile } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import path from 'node:path';
-import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { addressFile } from '../../../node-agent/dns/dns-files.js';
 import { DnsServer, type Reply } from '../../../node-agent/dns/dns-server.js';

@@ -6,7 +6,7 @@ const LINK = 'actors/node-links/node-link-actor';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['a copy is admitted beside its original', HOLDERS, 'if (!older)', 'if (true)'],
-  ['the later of two holders stays', HOLDERS, 'holder.heldMs >= (claim?.heldMs ?? 0)', 'true'],
+  ['the later of two holders stays', HOLDERS, 'holder.heldMs >= (claim.heldMs ?? 0)', 'true'],
   ["a copy takes the Node during the original's reboot", HOLDERS, 'COPY_WAITS_MS = 300_000', 'COPY_WAITS_MS = 0'],
   ['a displaced original waits like a copy', HOLDERS, 'hasHadNode ?', 'false ?'],
   ['two agents hold a Node for good', HOLDERS, '=== (this.#holder ??= incarnation)', '=== incarnation'],

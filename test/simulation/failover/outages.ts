@@ -96,7 +96,13 @@ export class Outages {
     const part = () => ({ isWorking: machine.redis !== undefined, isAnswering: machine.redis !== undefined });
     return new MemberRepairer({
       lastWorkedMs: () => Number.NEGATIVE_INFINITY, // Nobody else measures a simulated node.
-      measure: async () => ({ machine: machine.name, parts: { redis: part() }, routes: [], timeMs: 0 }),
+      measure: async () => ({
+        machine: machine.name,
+        parts: { redis: part() },
+        routes: [],
+        freeDiskBytes: 2 ** 40,
+        timeMs: 0,
+      }),
       askPeers: async () => ({
         areOthersHealthy: false,
         isStoreElsewhere: isStoreElsewhere(this.#survey(), machine.name),

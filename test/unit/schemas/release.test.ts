@@ -20,13 +20,7 @@ test('hosts and gateways accept supported storage formats, and explain how to up
   );
 });
 
-test('an agent may be three formats behind its host and one ahead', (t) => {
-  for (const format of [4, 7, 8]) t.is(findAgentVersionSkew(format, seventh), undefined);
-  t.regex(findAgentVersionSkew(3, seventh)!, /supports format 3, .*0\.7\.0\) support format 7: upgrade this machine$/);
+test('an agent may be any number of formats behind its host, and one ahead', (t) => {
+  for (const format of [1, 7, 8]) t.is(findAgentVersionSkew(format, seventh), undefined);
   t.regex(findAgentVersionSkew(9, seventh)!, /upgrade the control-plane nodes first$/);
-});
-
-test('an agent that reports no format is assumed to have format 1', (t) => {
-  t.is(findAgentVersionSkew(undefined), undefined);
-  t.regex(findAgentVersionSkew(undefined, seventh)!, /supports format 1,/);
 });

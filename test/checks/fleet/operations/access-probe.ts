@@ -2,13 +2,18 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
+import type { ClusterClient } from '../../../../client/cluster-client.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { create, runClient } from '../../../harness/lab/scenario.js';
 
 /** Several per gateway, so that a change has had time to reach it. */
 const DENIALS_MIN = 8;
+const ACCOUNTS = '/api/v1/namespaces/default/serviceaccounts';
+
+interface TokenReply {
+  readonly status: { readonly token: string };
+}
 
 export const gatewayOf = ({ plan }: LabMachine): string => `https://${plan.address}:6443`;
 
@@ -33,10 +38,11 @@ export class AccessProbe {
     });
   }
 
-  static async start(lab: BareLab, control: readonly LabMachine[]): Promise<AccessProbe> {
-    await create(control[0]!, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'unprivileged' } });
-    const token = await runClient(control[0]!, 'create', 'token', 'unprivileged', '--duration', '2h');
-    return new AccessProbe(lab, control.map(gatewayOf), token.trim());
+  static async start(lab: BareLab, control: readonly LabMachine[], client: ClusterClient): Promise<AccessProbe> {
+    await client.json('POST', ACCOUNTS, { body: { metadata: { name: 'unprivileged' } } });
+    const request = { body: { spec: { expirationSeconds: 7_200 } } };
+    const { status } = await client.json<TokenReply>('POST', `${ACCOUNTS}/unprivileged/token`, request);
+    return new AccessProbe(lab, control.map(gatewayOf), status.token);
   }
 
   get denials(): number {

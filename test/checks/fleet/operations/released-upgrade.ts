@@ -103,7 +103,7 @@ export const releasedUpgrade: Scenario = async (lab, progress) => {
     assert.deepEqual(running, containers);
   };
   await eventually(assertPodsRun);
-  const probe = await AccessProbe.start(lab, control);
+  const probe = await AccessProbe.start(lab, control, client);
   await probe.assertEnforced();
 
   const onEach = (machines: readonly LabMachine[], ...words: readonly string[]): LifecycleStep => ({

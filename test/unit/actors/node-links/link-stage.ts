@@ -6,6 +6,7 @@ import { nodeLinkDefinitions } from '../../../../actors/node-links/definitions.j
 import { Heartbeats } from '../../../../actors/node-links/heartbeats.js';
 import type { TokenIssuer } from '../../../../actors/node-links/token-issuer.js';
 import type { MemoryBus } from '../../../../bus/memory-bus.js';
+import { nodeHolderSubject } from '../../../../bus/subjects.js';
 import type { ControlPlane } from '../../../../server/control-plane/control-plane.js';
 import type { LoadHousekeeping } from '../../../../node-agent/node/lazy-housekeeping.js';
 import { SimulatedFleet } from '../../../../node-agent/node/simulated-fleet.js';
@@ -13,9 +14,23 @@ import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugi
 import { type Logger, silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
+import type { NodeHolder } from '../../../../schemas/messages/node-identity.js';
 import type { Event, Node, Pod } from '../../../../schemas/meta/object.js';
+import { release } from '../../../../schemas/release.js';
 import { type ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 import { emptyStage, namespaces } from '../../../harness/stage/stage.js';
+
+/** The fields with which a test registers or sends a heartbeat as the agent that holds the Node, if one runs. */
+export async function asHolder(bus: Pick<MemoryBus, 'gather'>, node: string) {
+  const ask = { id: '', address: `node/${node}`, method: 'identify', message: {}, from: 'system' as const };
+  const [reply] = await bus.gather(nodeHolderSubject(node), { ...ask, budgetMs: 1_000 }, 1);
+  const incarnation = reply?.kind === 'answer' ? (reply.answer as NodeHolder).incarnation : 'test';
+  const claim = { standing: 'holding' } as const;
+  return { incarnation, claim, actor: { restarts: 0 }, format: release.format, storeGeneration: OTHER_GENERATION };
+}
+
+/** A heartbeat with a gap gets a snapshot if it names another store generation. */
+const OTHER_GENERATION = 1_000;
 
 export interface LinkStage {
   readonly clock: ManualClock;

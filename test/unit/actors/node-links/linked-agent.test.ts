@@ -38,11 +38,11 @@ test('a killed agent is down until its next instance is heard from', async (t) =
   t.deepEqual([agent.status(), restarted], [{ ...killed, isDown: false }, 1]);
 });
 
-test('an agent of an earlier release is running, and its kill is refused', async (t) => {
+test('an agent that refuses its kill stays running', async (t) => {
   const { agent } = aLinkedAgent(() => Promise.reject(new BadRequestError('does not support the request')));
-  agent.record(undefined);
-  await t.throwsAsync(agent.kill(t.fail), { message: /the node runs an earlier release/ });
-  t.like(agent.status(), { restarts: 0, isDown: false, isUnkillable: true });
+  agent.record({ restarts: 0 });
+  await t.throwsAsync(agent.kill(t.fail), { message: 'does not support the request' });
+  t.like(agent.status(), { restarts: 0, isDown: false });
 });
 
 test('a kill that reaches no agent fails, and marks it as down', async (t) => {

@@ -5,7 +5,7 @@ import type { NodePong, PodReport } from '../../../../schemas/messages/node-link
 import type { Node, Pod, Secret } from '../../../../schemas/meta/object.js';
 import { release } from '../../../../schemas/release.js';
 import { namespaces } from '../../../harness/stage/stage.js';
-import { startLinkStage } from './link-stage.js';
+import { asHolder, startLinkStage } from './link-stage.js';
 
 test('a node that registers is Ready, with the labels of a kubelet and a Lease', async (t) => {
   const stage = await startLinkStage();
@@ -413,9 +413,10 @@ test('an agent reports its format, and one that is too new for the host is rejec
   const said: unknown[] = [];
   const ask = stage.bus.ask.bind(stage.bus);
   const node = stage.node('node-a')!;
+  const holder = await asHolder(stage.bus, 'node-a');
   const register = (format: number) => {
     const labelled = { ...node, metadata: { name: 'node-a', labels: { format: String(format) } } };
-    const message = { node: labelled, incarnation: 'next', format };
+    const message = { ...holder, node: labelled, format };
     const about = { address: 'node-link/node-a', method: 'register', budgetMs: 5_000, from: 'system' } as const;
     return ask(nodeUpSubject('node-a'), { id: `register-${format}`, message, ...about });
   };

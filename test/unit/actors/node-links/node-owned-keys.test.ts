@@ -50,6 +50,8 @@ const entriesOf = (keys: readonly string[], value: string | null): Entries =>
   Object.fromEntries(keys.map((key) => [key, value]));
 
 /** The node `worker`, with a kubelet's identity in the API and an agent's subject on the bus. */
+const AGENT = { incarnation: 'a', actor: { restarts: 0 } };
+
 class Worker {
   readonly link: UpLink;
   readonly #core: GatewayCore;
@@ -80,7 +82,7 @@ class Worker {
 
   async register(metadata: object, status: object = {}): Promise<void> {
     const node = { metadata: { name: 'worker', ...metadata }, status } as Node;
-    await this.link.ask('register', { node, incarnation: 'a' });
+    await this.link.ask('register', { ...AGENT, node, claim: { standing: 'new' }, format: 4 });
   }
 
   /** Returns the status code. */
@@ -214,7 +216,7 @@ test('a node cannot hide that another machine has its identity', async (t) => {
   await worker.setAsAdministrator({ status: statusWith('True') }, 'status');
   t.is(await worker.request('PATCH', '/worker/status', { status: statusWith('False') }), 403);
   await worker.register({}, statusWith('False'));
-  await worker.link.ask('heartbeat', { incarnation: 'a', desiredRevision: 0, status: statusWith('False') });
+  await worker.link.ask('heartbeat', { ...AGENT, storeGeneration: 0, desiredRevision: 0, status: statusWith('False') });
   t.like(worker.node.status?.conditions, statusWith('True').conditions);
 });
 

@@ -6,11 +6,10 @@ import { UpLink } from '../../../../node-agent/node/up-link.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
 import type { DesiredPods } from '../../../../schemas/messages/node-link.js';
-import { release } from '../../../../schemas/release.js';
-import { startLinkStage } from './link-stage.js';
+import { asHolder, startLinkStage } from './link-stage.js';
 
 test.serial(
-  'a snapshot withholds the pods that do not fit, and they keep running, also on an earlier agent',
+  'a snapshot withholds the pods that do not fit, and they keep running, also on an outdated agent',
   async (t) => {
     const skipped = recordSkippedItems(t);
     const stage = await startLinkStage();
@@ -25,7 +24,7 @@ test.serial(
     );
     await stage.clock.advance(10_000);
     await new UpLink(stage.bus, 'node-a', new SystemRandom()).ask('heartbeat', {
-      incarnation: 'x',
+      ...(await asHolder(stage.bus, 'node-a')),
       desiredRevision: 999_999,
     });
     t.deepEqual([desired?.pods.length, desired?.withheld?.length, skipped.size], [5, 1, 1]);
@@ -35,11 +34,11 @@ test.serial(
     t.is(running.containers.filter(({ state }) => state === 'running').length, 6);
 
     const node = stage.node('node-a')!;
-    const earlier = { ...node, status: { ...node.status, declaredFeatures: [] } };
+    const nodeInfo = { ...node.status!.nodeInfo!, kubeletVersion: 'v1.37.0+troupe.0.2.0' };
+    const outdated = { ...node, status: { ...node.status, nodeInfo, declaredFeatures: [] } };
     const reply = await new UpLink(stage.bus, 'node-a', new SystemRandom()).ask('register', {
-      node: earlier,
-      incarnation: 'y',
-      format: release.format,
+      node: outdated,
+      ...(await asHolder(stage.bus, 'node-a')),
     });
     t.deepEqual([reply.desired.pods.length, reply.desired.withheld], [6, undefined]);
   },

@@ -8,7 +8,7 @@ import {
 } from '../../../../schemas/kinds/core/node-labels.js';
 import type { Node } from '../../../../schemas/meta/object.js';
 import { grantOwnLabels } from '../../../../server/cluster/grant-own-labels.js';
-import { startLinkStage } from './link-stage.js';
+import { asHolder, startLinkStage } from './link-stage.js';
 
 const [PCI, EDGE, WORKER] = ['node-restriction.kubernetes.io/pci', 'troupe.dev/edge', 'node-role.kubernetes.io/worker'];
 const ALL = { [PCI]: 'true', [EDGE]: 'true', [CONTROL_PLANE_LABEL]: '', [WORKER]: '', disk: 'ssd' };
@@ -27,7 +27,7 @@ async function aCluster(isMultiProcess = true) {
     stage,
     link,
     client,
-    register: (node: Node) => link.ask('register', { node, incarnation: 'a' }),
+    register: async (node: Node) => link.ask('register', { ...(await asHolder(stage.bus, 'node-a')), node }),
     label: (labels: object) =>
       client.patch('nodes', 'node-a', { patchType: 'merge', patch: { metadata: { labels } }, target: '' }),
     keys: () => Object.keys(ALL).filter((key) => key in metadata().labels!),

@@ -11,6 +11,7 @@ import { isInOwnSite, peersAmong, podRangesFeed } from '../../../../schemas/mess
 import { SHARED_LABEL, SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { namespaces } from '../../../harness/stage/stage.js';
 import { REPAIR_MS, type SiteFeedStage, startSiteFeedStage } from './site-feed-stage.js';
+import { asHolder } from './link-stage.js';
 
 const SHARED = { [SHARED_LABEL]: 'true' };
 const startShops = () => startSiteFeedStage({ hub: undefined, a1: 'a', a2: 'a', b1: 'b' });
@@ -133,11 +134,11 @@ test('an agent gets no cluster-wide content by claiming refused feeds, or by hav
   await stage.createService('default/secret', { [SITE_LABEL]: 'b' });
   await stage.settle();
   stage.takeSent();
-  const heartbeat = { incarnation: 'x', desiredRevision: 0, feeds: { services: '' }, refusedFeeds: ['services'] };
-  await askAs(stage, 'a1', 'heartbeat', heartbeat);
+  const heartbeat = { desiredRevision: 0, feeds: { services: '' }, refusedFeeds: ['services'] };
+  await askAs(stage, 'a1', 'heartbeat', { ...(await asHolder(stage.bus, 'a1')), ...heartbeat });
   await stage.client.delete('nodes', 'a2');
   await stage.settle();
-  await askAs(stage, 'a2', 'heartbeat', heartbeat);
+  await askAs(stage, 'a2', 'heartbeat', { ...(await asHolder(stage.bus, 'a2')), ...heartbeat });
   await stage.createService('default/secret-2', { [SITE_LABEL]: 'b' });
   await stage.clock.advance(3_000);
   const own = stage.takeSent().filter(({ subject }) => subject.startsWith('down.a'));

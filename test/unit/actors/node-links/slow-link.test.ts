@@ -3,8 +3,7 @@ import { nodeDownSubject, nodeUpSubject } from '../../../../bus/subjects.js';
 import { INITIAL_POSITION } from '../../../../schemas/messages/node-link-feeds.js';
 import { runtimeHandlers } from '../../../../schemas/messages/node-feeds.js';
 import type { DesiredPods } from '../../../../schemas/messages/node-link.js';
-import { release } from '../../../../schemas/release.js';
-import { startLinkStage } from './link-stage.js';
+import { asHolder, startLinkStage } from './link-stage.js';
 
 test('a lagging agent gets no further snapshots while earlier messages are crossing its link', async (t) => {
   const stage = await startLinkStage();
@@ -13,7 +12,11 @@ test('a lagging agent gets no further snapshots while earlier messages are cross
   const sent = new Set<string>();
   stage.bus.subscribe(nodeDownSubject('node-a'), (message) => sent.add(Object.keys(message as object).join()));
   const heartbeat = async () => {
-    const message = { incarnation: 'i', desiredRevision: 999, feeds: { [runtimeHandlers.name]: INITIAL_POSITION } };
+    const message = {
+      ...(await asHolder(stage.bus, 'node-a')),
+      desiredRevision: 999,
+      feeds: { [runtimeHandlers.name]: INITIAL_POSITION },
+    };
     const about = { id: 'h', address: 'node-link/node-a', budgetMs: 5_000, from: 'system' as const };
     await stage.bus.ask(nodeUpSubject('node-a'), { ...about, method: 'heartbeat', message });
     await stage.clock.advance(1_500);
@@ -34,7 +37,7 @@ test('a change that overtakes the list of pods is applied after that list', asyn
     id: 'r',
     address: 'node-link/node-a',
     method: 'register',
-    message: { node: stage.node('node-a'), incarnation: 'i', format: release.format },
+    message: { node: stage.node('node-a'), ...(await asHolder(stage.bus, 'node-a')) },
     budgetMs: 5_000,
     from: 'system',
   })) as { desired: DesiredPods };

@@ -98,11 +98,3 @@ test('an added store server that is down is reported once, and blocks only if it
   t.is(verdicts(aServer(down)), 'unsafe unsafe unsafe');
   t.is(verdicts(aServer({ ...down, holdsData: false })), 'safe safe safe');
 });
-
-test('a loss is not safe if it relies on a node that does not report its free disk space', (t) => {
-  const older = { freeDiskBytes: undefined };
-  t.is(verdicts({ m3: older }), 'unknown unknown safe');
-  t.true(judge({ m3: older }).voters['m1']!.awaitsUpgrade);
-  const withFault = judge({ m2: broken('redis'), m3: older }).voters['m1']!;
-  t.deepEqual([withFault.verdict, withFault.awaitsUpgrade], ['unsafe', undefined]);
-});

@@ -51,7 +51,7 @@ function createCluster(
       parseJoinToken(await createJoinToken({ isControl: false, uses: 1, hours: 1, ...options }, context, clock.now())),
     join: async ({ id, secret }: JoinToken, name: string, seed = name, claims = {}, isProven = false, more = {}) => {
       const machine = { name, keys: { agent: { bus: busKeyOf(seed) } }, ...claims };
-      const request = { id, secret, machine, hardware: 'serial \u001b[2J', ...more };
+      const request = { id, secret, machine, knownFlags: [], hardware: 'serial \u001b[2J', ...more };
       return (await admitMachine(records, request, { ...deps, hasProof: () => isProven })).machine;
     },
     decide: (token: JoinToken, name: string, state: Applicant['state']) =>

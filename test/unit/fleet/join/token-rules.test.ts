@@ -11,7 +11,7 @@ const record: TokenRecord = {
   usesLeft: 1,
   usedBy: [],
 };
-const request: JoinRequest = { id: 'a1', secret: 'secret', machine: { name: 'm4', keys: {} } };
+const request: JoinRequest = { id: 'a1', secret: 'secret', machine: { name: 'm4', keys: {} }, knownFlags: [] };
 
 test('a token is valid until it expires or is used up, and each rejection has its own message', (t) => {
   t.is(findTokenProblem(record, request, nowMs), undefined);

@@ -37,8 +37,3 @@ test('a command waits for a node that is about to become whole', async (t) => {
 test('--allow-unsafe turns the refusal into a warning', async (t) => {
   t.deepEqual(await guard([UNSAFE], true), ['Warning: Losing m1 is unsafe: m3 is not responding.']);
 });
-
-test('a doubt that only an upgrade can remove is a warning', async (t) => {
-  const loss: Loss = { ...unknownLoss('m2 runs an older release'), awaitsUpgrade: true };
-  t.deepEqual(await guard([loss]), ['Warning: Losing m1 is not known to be safe: m2 runs an older release.']);
-});

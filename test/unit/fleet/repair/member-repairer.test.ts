@@ -20,7 +20,13 @@ async function restartTimes(worksBetween: boolean): Promise<number[]> {
   const stop = new AbortController();
   const times: number[] = [];
   const repairer = new MemberRepairer({
-    measure: async () => ({ machine: 'm1', parts: { redis: WORKING, nats: SILENT }, routes: [], timeMs: nowMs }),
+    measure: async () => ({
+      machine: 'm1',
+      parts: { redis: WORKING, nats: SILENT },
+      routes: [],
+      freeDiskBytes: 2 ** 40,
+      timeMs: nowMs,
+    }),
     lastWorkedMs: () => (worksBetween && times.length > 0 ? times.at(-1)! * 1_000 + 1 : Number.NEGATIVE_INFINITY),
     askPeers: async () => ({ areOthersHealthy: true, isStoreElsewhere: true }),
     exitsOf: () => 0,

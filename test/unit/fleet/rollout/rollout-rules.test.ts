@@ -140,8 +140,8 @@ test('a rollout starts only if every host supports rollouts and accepts the vers
   const own = { version: '0.5.0', format: 4, formatOldest: 1 };
   const host = (version: string, format: number) => ({ role: 'host', name: `m${format}`, version, format }) as const;
   t.is(findHostProblem([host('0.4.0', 3)], own), undefined);
-  t.regex(findHostProblem([host('0.4.0', 3), host('0.2.0', 2)], own)!, /upgrade the control-plane nodes first/);
-  t.regex(findHostProblem([host('0.1.0', 3)], own)!, /m3 runs a version without rollouts/);
+  t.regex(findHostProblem([host('0.4.0', 3), host('0.3.0', 2)], own)!, /upgrade the control-plane nodes first/);
+  t.regex(findHostProblem([host('0.1.0', 3)], own)!, /m3 runs a version older than/);
   t.regex(findHostProblem([], own)!, /no host/);
 });
 

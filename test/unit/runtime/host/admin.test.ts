@@ -101,9 +101,9 @@ test('a host reports its shards, active actors and queue depths', async (t) => {
 
 test("a host lists its links' agents, and a pattern selects only one that can be killed", async (t) => {
   const { bus, host, admin } = await aHost(['node-link']);
-  const refuse = () => Promise.reject(new StatusError(409, 'Conflict', 'it is too old'));
+  const refuse = () => Promise.reject(new StatusError(409, 'Conflict', 'it is starting'));
   const remotes: Record<string, RemoteActor> = {
-    a: { status: () => ({ restarts: 0, isDown: false, isUnkillable: true }), kill: refuse },
+    a: { status: () => ({ restarts: 0, isDown: true }), kill: refuse },
     b: { status: () => ({ restarts: 0, isDown: true }), kill: refuse },
     c: { status: () => ({ restarts: 3, isDown: false }), kill: async () => {} },
   };
@@ -122,7 +122,7 @@ test("a host lists its links' agents, and a pattern selects only one that can be
     actors: [{ address: 'node-agent/a' }, { isDown: true }, { address: 'node-agent/c', restarts: 3, isDown: false }],
   });
   t.like(await kill('node-agent/*'), { name: 'node-agent/c' });
-  await t.throwsAsync(kill('node-agent/a'), { message: 'cannot kill node-agent/a: it is too old' });
+  await t.throwsAsync(kill('node-agent/a'), { message: 'cannot kill node-agent/a: it is starting' });
   await t.throwsAsync(kill('node-agent/b'), { message: 'cannot kill node-agent/b: it is not running' });
   await kill('node-link/c');
   t.like(admin.reports.actor('node-agent/c'), { isLiving: false, lastError: 'unknown: its link is restarting' });

@@ -7,17 +7,17 @@ import type { Node, Pod } from '../../../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION, STOPPED_REASON } from '../../../../../schemas/sites/pod-lease.js';
 import { SITE_LABEL, siteSettings } from '../../../../../schemas/sites/site.js';
 import { FakeClient, FakeStore } from '../../../../harness/stage/controller-fakes.js';
-import { type LinkStage, startLinkStage } from '../link-stage.js';
+import { asHolder, type LinkStage, startLinkStage } from '../link-stage.js';
 
 const setMetadata = (stage: LinkStage, metadata: object) =>
   stage.controlPlane
     .clientFor('test')
     .patch('nodes', 'node-a', { patchType: 'merge', patch: { metadata }, target: '' });
 const linkOf = (stage: LinkStage) => new UpLink(stage.bus, 'node-a', new SystemRandom());
-const register = (stage: LinkStage, metadata: object) =>
+const register = async (stage: LinkStage, metadata: object) =>
   linkOf(stage).ask('register', {
+    ...(await asHolder(stage.bus, 'node-a')),
     node: { metadata: { name: 'node-a', ...metadata }, status: {} } as Node,
-    incarnation: 'a',
   });
 
 test('an agent follows its site label, also if the message about it is lost', async (t) => {

@@ -241,13 +241,6 @@ test('an init container reuses the devices of later containers for an extended r
   t.is(plan.claims[0]!.allocation.devices!.results!.length, 3);
 });
 
-test('a node with an agent that would ignore claims is rejected', async (t) => {
-  const { state, podFor } = await stateWith(local('x'));
-  const old = { ...aNode('a'), status: { nodeInfo: { kubeletVersion: 'v1.36.0+troupe.0.1.0' } } };
-  const verdicts = state.assess(podFor(one()), [], [nodeFacts(old as unknown as KubeObject)]) as Map<string, object>;
-  t.deepEqual(verdicts.get('a'), { reason: 'node(s) had an agent of a release without resourceclaims' });
-});
-
 test('nothing is allocated while a host would ignore the guard', async (t) => {
   const { state, podFor } = await stateWith(local('x'));
   const mixed = new DeviceState(
