@@ -2,12 +2,10 @@
  * Finds the Service CIDR for a standalone node agent. Pods are given addresses from it, so it must be known before the
  * first pod starts.
  */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
+import { unrecordedServiceRangeOf } from '../../migrations/readers/server/first-release-network.js';
 import type { UpLink } from '../../node-agent/node/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
 import { type MachineDependencies, describeRegistrationError } from '../node/machine.js';
 import { persistServiceRange, readServiceRange } from '../node/machine-network.js';
@@ -28,9 +26,8 @@ export async function resolveServiceRange(
   deps: Dependencies,
 ): Promise<string> {
   const { dataDirectory } = deps;
-  const stored = readServiceRange(dataDirectory);
+  const stored = readServiceRange(dataDirectory) ?? unrecordedServiceRangeOf(dataDirectory);
   if (stored !== undefined) return stored;
-  if (existsSync(path.join(dataDirectory, 'agent.json'))) return DEFAULT_SERVICE_RANGE;
   await connected;
   const range = await requestUntilAnswered(link, deps);
   persistServiceRange(dataDirectory, range);
