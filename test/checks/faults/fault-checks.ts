@@ -103,7 +103,7 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'chaos-upgrade',
     about:
-      'A rolling upgrade from 0.1.0, a rollback, a second upgrade and its finish: no request fails. The argument selects another commit or a built checkout',
+      'A rolling upgrade from the last release, a rollback, a second upgrade and its finish: no request fails. The argument selects another commit or a built checkout',
     run: ['test/checks/faults/chaos/main.ts', 'upgrade'],
     programs: CLUSTER_PROGRAMS,
     needs: ['Git history'],
@@ -146,7 +146,7 @@ export const faultChecks: readonly Check[] = [
     run: ['test/checks/faults/rehearsal/main.ts'],
     programs: ['kubectl'],
     needs: ['root', 'Debian', 'micromamba'],
-    covers: ['simulator/rehearsal', 'cli/commands/chaos/rehearse'],
+    covers: ['simulator/rehearsal', 'chaos/rehearse', 'cli/commands/chaos/rehearse'],
     minutes: 20,
     short: { minutes: 2, args: ['4'] },
   },
@@ -157,7 +157,7 @@ export const faultChecks: readonly Check[] = [
     run: ['test/checks/faults/rehearsal/charts.ts'],
     programs: ['kubectl'],
     input: 'build/rehearsal-charts',
-    covers: ['simulator/rehearsal', 'cli/commands/chaos/rehearse'],
+    covers: ['simulator/rehearsal', 'chaos/rehearse', 'cli/commands/chaos/rehearse'],
     minutes: 5,
   },
   {
@@ -167,7 +167,7 @@ export const faultChecks: readonly Check[] = [
     run: ['test/checks/faults/rehearsal/mistakes/main.ts'],
     programs: ['kubectl', 'haproxy'],
     needs: ['root', 'dockerd'],
-    covers: ['simulator/rehearsal', 'cli/commands/chaos/rehearse'],
+    covers: ['simulator/rehearsal', 'chaos/rehearse', 'cli/commands/chaos/rehearse'],
     minutes: 9,
     short: { minutes: 2, args: ['liveness-port', 'service-selector', 'image-tag', 'moved-port'] },
   },
@@ -177,7 +177,7 @@ export const faultChecks: readonly Check[] = [
       "`troupe chaos operator` finds planted bugs (`go-bugs`, `kopf-bugs`) and nothing in their correct twins (`go-twin`, `kopf-twin`). It finds two published bugs of RabbitMQ's operator (`rabbitmq`), also on Kubernetes (`rabbitmq-kubernetes`), and only real ones in `jobset`, `cert-manager` and `prometheus`. Kopf needs Python 3",
     run: ['test/checks/faults/operator-faults/main.ts'],
     needs: ['root', 'Debian', 'Go', 'micromamba'],
-    covers: ['cli/commands/chaos/operator', 'cli/commands/test-cluster/proxy'],
+    covers: ['chaos/operator', 'chaos/test-cluster', 'cli/commands/chaos/operator'],
     minutes: 90,
     short: { minutes: 4, args: ['go-twin'] },
   },
@@ -207,6 +207,7 @@ export const faultChecks: readonly Check[] = [
     needs: ['root', 'dockerd'],
     covers: [
       'features/pod-faults',
+      'chaos',
       'cli/commands/chaos',
       'node-agent/cgroups/cgroup-freezer.ts',
       'docs/getting-started/find-a-weakness.md',

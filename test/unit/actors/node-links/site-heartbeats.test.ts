@@ -99,18 +99,6 @@ test('the positions follow when the host does not know the digest', async (t) =>
   );
 });
 
-test('with a host that knows no digests, a node in a site keeps the short interval', async (t) => {
-  const { link, answered, pass } = await inSite();
-  link.intercept = (ask) =>
-    ['keepalive', 'resume'].includes(ask.method)
-      ? { ...ask, method: 'unknown' }
-      : { ...ask, message: { ...(ask.message as object), digest: undefined } };
-  await pass(65);
-  const before = answered('heartbeat').length;
-  await pass(60);
-  t.is(answered('heartbeat').length - before, 12);
-});
-
 test('a node in a site resumes its session as soon as a host pings it', async (t) => {
   const { stage, answered, pass } = await inSite();
   await ping(stage.bus, 'node-a', 1_000);

@@ -1,5 +1,5 @@
 /**
- * Upgrades from the last release, which keeps no indexes in the store, goes back and upgrades again. Then a host is
+ * Upgrades from the last release, goes back and upgrades again. Then a host is
  * killed at each step of building the index of pods: `npm run check -- chaos-indexes`.
  */
 import { membersOf } from '../../../../../runtime/snapshots/redis/index-members.js';

@@ -48,8 +48,7 @@ async function finish(scene: RunScene): Promise<void> {
     await pause(recoveryMs);
     await census.untilSettled(cluster.hosts.length);
   });
-  diary.tell(`${before} shards have become ${census.shards}`);
-  if (census.shards <= before) verdict.broken('finishing the upgrade shards the controllers', `${before} shards`);
+  if (census.shards !== before) verdict.broken('finishing the upgrade keeps the shards', `${before} have become ${census.shards}`);
 }
 
 /** Upgrades hosts, then gateways, then agents. A rollback uses the reverse order. */

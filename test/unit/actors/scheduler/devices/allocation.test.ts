@@ -241,18 +241,6 @@ test('an init container reuses the devices of later containers for an extended r
   t.is(plan.claims[0]!.allocation.devices!.results!.length, 3);
 });
 
-test('nothing is allocated while a host would ignore the guard', async (t) => {
-  const { state, podFor } = await stateWith(local('x'));
-  const mixed = new DeviceState(
-    state.views,
-    () => undefined,
-    () => true,
-  );
-  const reason = 'cannot allocate devices until all control-plane hosts are upgraded';
-  t.deepEqual(mixed.assess(podFor(one()), [], [nodeA]), new Map([['a', { reason }]]));
-  t.is(mixed.plan(podFor(one()), [], nodeA), reason);
-});
-
 test("a node cannot hide another node's devices by publishing under the name of their pool", async (t) => {
   const pool = { name: 'a', generation: 99, resourceSliceCount: 5 };
   const { pick } = await stateWith(local('x'), aSlice('impostor', ['y'], { nodeName: 'b', pool }));
