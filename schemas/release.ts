@@ -38,8 +38,6 @@ export const USER_AGENT = `troupe/${release.version}`;
 /** Extracts the release from the version that a node or the API reports, such as `v1.37.0+troupe.0.4.0`. */
 export const troupeVersionIn = (gitVersion = ''): string | undefined => /\+troupe\.(.+)/.exec(gitVersion)?.[1];
 
-export const DEFAULT_FORMAT = 1;
-
 /** The agent of the first upgraded control-plane node may be served by a host that is not upgraded yet. */
 const AGENT_AHEAD_MAX = 1;
 

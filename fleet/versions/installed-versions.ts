@@ -18,8 +18,9 @@ import {
 import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
-import { type Release, release, DEFAULT_FORMAT } from '../../schemas/release.js';
+import { type Release, release } from '../../schemas/release.js';
 import { settingCatalog } from '../settings/setting-flags.js';
+import { releaseOfUndescribed } from '../../migrations/readers/fleet/versions/undescribed-version.js';
 
 const bundle = path.join('build', 'bundle');
 /** The bundle's entry points: the main process, its child process, a host's lease thread and the log archive's thread. */
@@ -95,7 +96,7 @@ export class InstalledVersions {
   releaseOf(name: string): Release {
     const file = path.join(this.#directory, name, 'release.json');
     if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
-    return { version: name, format: DEFAULT_FORMAT, formatOldest: DEFAULT_FORMAT };
+    return releaseOfUndescribed(name);
   }
 
   /** The settings that a stored version supports. One that lists none is taken to support none. */

@@ -3,6 +3,7 @@ import { AGENT_OUTDATED } from '../../../schemas/kinds/core/outdated-node.js';
 import type { Node, Pod } from '../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION } from '../../../schemas/sites/pod-lease.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
+import { siteDefinition } from '../../../schemas/sites/site-definition.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { ApiClient } from '../api-client.js';
 import type { Cluster } from '../cluster.js';
@@ -61,10 +62,14 @@ class OutdatedStory {
     this.cluster.begin();
     this.#machine.startAgent();
     await this.#client.sleep(5_000);
+    const definition = { ...siteDefinition, metadata: { name: siteDefinition.metadata.name } };
+    await this.#client.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+    await this.#client.sleep(5_000);
     const spec = { heartbeatSeconds: 10, disconnection: { policy: 'Stop', afterSeconds: LEASE_SECONDS } };
     const site = { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: 'shop' }, spec };
     await this.#client.request('POST', '/apis/troupe.dev/v1/sites', site);
-    await this.#client.request('PATCH', `/api/v1/nodes/${NODE}`, { metadata: { labels: { [SITE_LABEL]: 'shop' } } });
+    const patch = { metadata: { labels: { [SITE_LABEL]: 'shop' } } };
+    await this.#client.request('PATCH', `/api/v1/nodes/${NODE}`, patch, 'application/merge-patch+json');
     await this.#createPod('kept', { nodeName: NODE });
     await this.#client.sleep(30_000);
     if (this.#node().metadata.annotations?.[LEASE_SECONDS_ANNOTATION] !== String(LEASE_SECONDS))

@@ -17,6 +17,7 @@ import { runStepOrders } from '../lifecycle/lifecycle-orders.js';
 import type { LifecycleStep } from '../lifecycle/lifecycle-steps.js';
 import { machineFaults, wellAgain } from '../lifecycle/machine-faults.js';
 import { LAST_RELEASE } from '../../../harness/releases/release.js';
+import { ReleaseMachine } from '../../../harness/releases/release-machine.js';
 import { clientOf, create, runClient, type Scenario, sees } from '../../../harness/lab/scenario.js';
 
 const ALL = ['m1 control', 'm2 control', 'm3 control', 'm4 pods'];
@@ -49,10 +50,13 @@ function replaceKubeSystem(machine: LabMachine): LifecycleStep {
       const admin = readFileSync(machine.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
       const direct = admin.replace(/server: \S+/, `server: ${gatewayOf(machine)}`);
       writeFileSync(machine.fileIn('var/lib/direct.kubeconfig'), direct, { mode: 0o600 });
-      const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system' } };
-      writeFileSync(machine.fileIn('var/lib/namespace.json'), JSON.stringify(namespace));
-      const words = ['--kubeconfig', '/var/lib/direct.kubeconfig', 'replace', '-f', '/var/lib/namespace.json'];
-      await run(ownRoot, machine, 'k', ...words);
+      const program = `
+        const { rawApi } = await import('${import.meta.resolve('../../../harness/cluster/raw-api.js')}');
+        const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system' } };
+        const ask = rawApi('/var/lib/direct.kubeconfig', { verifyServer: false });
+        console.log((await ask('PUT', '/api/v1/namespaces/kube-system', JSON.stringify(namespace))).status);`;
+      const status = await new ReleaseMachine(machine).run(process.execPath, '--eval', program);
+      assert.equal(status.trim(), '200');
     },
   };
 }

@@ -234,7 +234,10 @@ async function afterRaise(t: ExecutionContext, desiredThen: (pod: Pod) => Pod[])
     // The generation bump is only simulated: the store is still at generation 0.
     const told = message.message as object;
     if (message.method !== 'register') return ask(subject, { ...message, message: { ...told, storeGeneration: 0 } });
-    return Promise.resolve({ desired: { storeGeneration: 7, revision: 2, pods: desiredThen(pod) }, version: release.version });
+    return Promise.resolve({
+      desired: { storeGeneration: 7, revision: 2, pods: desiredThen(pod) },
+      version: release.version,
+    });
   };
   const stops: number[] = [];
   runtime.watch((event) => event.kind === 'exited' && stops.push(asked.length));

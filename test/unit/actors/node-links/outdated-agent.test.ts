@@ -53,7 +53,10 @@ test("an outdated agent's messages are valid, and it registers instead of resumi
 
 test('an outdated node is a problem with the upgrade step, also while it is offline', (t) => {
   for (const ready of ['True', 'Unknown']) {
-    const node = { metadata: { name: 'a', creationTimestamp: formatTime(0) }, status: statusOf('v1.37.0+troupe.0.2.0', ready) } as Node;
+    const node = {
+      metadata: { name: 'a', creationTimestamp: formatTime(0) },
+      status: statusOf('v1.37.0+troupe.0.2.0', ready),
+    } as Node;
     t.regex(findInNode(node).find(({ reason }) => reason === 'AgentOutdated')?.advice ?? '', /upgrade workers start/);
   }
 });

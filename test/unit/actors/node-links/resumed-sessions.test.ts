@@ -69,7 +69,8 @@ test('an agent whose Node was deleted during the outage registers again', async 
 test('an agent registers with a host that cannot resume, and the unchanged Node is not written', async (t) => {
   const session = await startSessionStage();
   const { resourceVersion } = session.stage.node('node-a')!.metadata;
-  session.link.intercept = (ask) => (ask.method === 'resume' ? { ...ask, message: { ...(ask.message as object), incarnation: 'other' } } : ask);
+  session.link.intercept = (ask) =>
+    ask.method === 'resume' ? { ...ask, message: { ...(ask.message as object), incarnation: 'other' } } : ask;
   await outage(session);
   t.is(session.answered('register').length, 1);
   t.is(session.stage.node('node-a')!.metadata.resourceVersion, resourceVersion);

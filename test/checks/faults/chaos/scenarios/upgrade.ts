@@ -48,7 +48,8 @@ async function finish(scene: RunScene): Promise<void> {
     await pause(recoveryMs);
     await census.untilSettled(cluster.hosts.length);
   });
-  if (census.shards !== before) verdict.broken('finishing the upgrade keeps the shards', `${before} have become ${census.shards}`);
+  if (census.shards !== before)
+    verdict.broken('finishing the upgrade keeps the shards', `${before} have become ${census.shards}`);
 }
 
 /** Upgrades hosts, then gateways, then agents. A rollback uses the reverse order. */

@@ -3,6 +3,7 @@ import type { NodeItem } from '../../../../../../actors/controllers/node-view.js
 import { decideDaemons } from '../../../../../../actors/controllers/workloads/daemon-set/daemon-decision.js';
 import { podsView } from '../../../../../../actors/controllers/pod-view.js';
 import { daemonSet } from '../../../../../../schemas/kinds/apps/daemon-set.js';
+import { AGENT_OUTDATED } from '../../../../../../schemas/kinds/core/outdated-node.js';
 import type { ControllerRevision, DaemonSet, Taint } from '../../../../../../schemas/meta/object.js';
 import { aPod, nowMs, textOf } from '../workload-cases.js';
 
@@ -27,13 +28,14 @@ const half = { updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxUnav
 
 /**
  * Parses `n1`, or `n1 NoSchedule` for a node with a taint of that effect. `n1 silent` has the unreachable taint that
- * the node controller adds when heartbeats stop.
+ * the node controller adds when heartbeats stop. `n1 outdated` has an outdated agent.
  */
 function aNode(text: string): NodeItem {
   const [name = '', effect] = text.split(' ');
   const unreachable: Taint = { key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' };
+  if (effect === 'outdated') return { ...aNode(name), conditions: { [AGENT_OUTDATED]: 'True' } };
   const taints = effect === 'silent' ? [unreachable] : effect ? [{ key: 'k', effect }] : [];
-  return { name, labels: {}, taints } as unknown as NodeItem;
+  return { name, labels: {}, taints, conditions: {} } as unknown as NodeItem;
 }
 
 /** Parses a pod such as `n1 old ready`: the pod `n1-old` on node n1. */
@@ -145,6 +147,12 @@ const table: readonly [string, Given, string][] = [
     'an unreachable node with a new pod blocks the rollout',
     { nodes: ['n1 silent', 'n2', 'n3'], pods: ['n1 new unready', ...olds.slice(1)] },
     '',
+  ],
+  ['an outdated node keeps its old pod', { nodes: ['n1 outdated', 'n2', 'n3'], pods: olds }, 'remove n2-old'],
+  [
+    'an outdated node whose new pod waits does not block the rollout',
+    { nodes: ['n1 outdated', 'n2', 'n3'], pods: ['n1 new unready', ...olds.slice(1)] },
+    'remove n2-old',
   ],
   ['with OnDelete nothing is replaced', { pods: olds, spec: { updateStrategy: { type: 'OnDelete' } } }, ''],
 
