@@ -59,7 +59,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a spare outlives its successor', PLAN, '+ others < workload.replicas', '>= 0'],
   ["a dead node's pod is never replaced", PLAN, 'evict.push(primary)', ''],
   ['the status ignores workloads without a spare', `${CONTROLLER}site-survival.js`, '!own.some(isCover)', 'false'],
-  ['an older agent is sent its spares', 'actors/node-links/pod-feed.js', '!isSpare(pod) ||', 'true ||'],
+  ['an older agent is sent its spares', 'actors/node-links/node-object.js', 'isSpare(pod.metadata) &&', 'false &&'],
   ['a spare is bound to an older agent', 'actors/scheduler/facts/pod-request.js', 'isSpare(metadata) ?', 'false ?'],
   ['a dormant spare is published', 'actors/controllers/networking/endpoints/service-slices.js', '&& !isSpare(pod)', ''],
   ['an offline node gives its pods up', 'node-agent/housekeeping/fail-or-pause.js', 'if (isReplaceable)', 'if (true)'],

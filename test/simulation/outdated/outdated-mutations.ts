@@ -5,7 +5,7 @@ const AGENT = 'actors/node-links/outdated-agent';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['its registration is refused', AGENT, 'omitted && isRecord(message)', 'false'],
-  ['it cannot return after a cut', AGENT, 'method === "resume"', 'false'],
+  ['it cannot return after a cut', AGENT, "method === 'resume'", 'false'],
   ['a bound pod is sent to it', AGENT, 'parseTime(metadata.creationTimestamp) > parseTime(markedAt)', 'false'],
   ['its mark outlasts the upgrade', AGENT, '!isOutdated && !findMark(status)', '!isOutdated'],
   ['the scheduler chooses it', 'actors/scheduler/filters/outdated-agent', 'node.isOutdated ?', 'false ?'],
