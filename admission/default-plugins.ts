@@ -20,7 +20,6 @@ import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
 import { claimDeletionCause } from './plugins/claim-deletion-cause.js';
 import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
-import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { keepEnforcedAnnotation } from './plugins/keep-enforced-annotation.js';
@@ -113,7 +112,6 @@ export function defaultPlugins(
     podTopologyLabels(lookup),
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
-    olderAgentCheck(lookup),
     ...sparePods,
     imageRequests,
     deviceAdminAccess(lookup),

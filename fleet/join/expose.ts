@@ -103,7 +103,7 @@ function findReservedPort(
 async function waitUntilApplied(directory: FleetDirectory, wanted: PublicEndpoint | undefined): Promise<void> {
   const port = wanted?.port ?? directory.read().ports.join;
   const timeoutMessage = (): string =>
-    `the change is stored, but this node has not applied it: run \`${commandLine('upgrade')}\` if it runs an earlier version, or read in its log whether the port is free (journalctl -u troupe-machine)`;
+    'the change is stored, but this node has not applied it: read in its log whether the port is free (journalctl -u troupe-machine)';
   await waitFor({ deadlineMs: APPLY_DEADLINE_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
     const facts = await fetchFleetFacts(`127.0.0.1:${port}`, directory.secret('ca')).catch(() => undefined);
     return facts && deepEqual(localControlPlaneNode(facts.fleet)?.publicEndpoint, wanted) ? undefined : new Pending();

@@ -38,8 +38,7 @@ export async function requireSafeLoss(name: string, { judge, allowUnsafe, clock,
   await waitFor({ deadlineMs: PATIENCE_MS, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
     const loss = await judge();
     if (!loss || loss.verdict === 'safe') return;
-    // The only way to remove this doubt is to take each node out of service for its upgrade.
-    if (allowUnsafe || loss.awaitsUpgrade) return print(`Warning: ${describeLoss(name, loss)}`);
+    if (allowUnsafe) return print(`Warning: ${describeLoss(name, loss)}`);
     if (isFirst) print(`Waiting up to ${PATIENCE_MS / 1000} s, because ${loss.reasons[0]}.`);
     isFirst = false;
     return new Pending(`${loss.reasons.join('; ')}. Fix: ${loss.fix}`);

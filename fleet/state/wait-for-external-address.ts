@@ -31,7 +31,7 @@ export async function pollExternalAddress(
   const timeoutMessage = (): string =>
     last instanceof Error
       ? `the change is stored, but node ${name} cannot be read (${last.message}): run \`${doctor}\``
-      : `the change is stored, but the external IP of node ${name} has not changed: run \`${commandLine('upgrade')}\` there if it runs an earlier version, or else \`${doctor}\``;
+      : `the change is stored, but the external IP of node ${name} has not changed: run \`${commandLine('upgrade')}\` there if it is outdated, or else \`${doctor}\``;
   await waitFor({ deadlineMs: RESTART_DEADLINE_MS, intervalMs: POLL_MS, clock, timeoutMessage }, async () => {
     last = await read().catch((error: Error) => error);
     return last instanceof Error || externalAddressOf(last) !== wanted ? new Pending() : undefined;

@@ -14,6 +14,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   HostUnreachable: 'Host unreachable',
   HostOutdated: 'Host too old',
   HostClockSkew: 'Clocks differ',
+  AgentOutdated: 'Agent outdated',
   DuplicateMachine: 'Duplicate machine',
   NodeNotReady: 'Node not ready',
   NodePressure: 'Node under pressure',

@@ -103,7 +103,7 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'chaos-upgrade',
     about:
-      'A rolling upgrade from 0.1.0, a rollback, a second upgrade and its finish: no request fails. The argument selects another commit or a built checkout',
+      'A rolling upgrade from the last release, a rollback, a second upgrade and its finish: no request fails. The argument selects another commit or a built checkout',
     run: ['test/checks/faults/chaos/main.ts', 'upgrade'],
     programs: CLUSTER_PROGRAMS,
     needs: ['Git history'],

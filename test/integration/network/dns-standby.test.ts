@@ -1,10 +1,7 @@
 /** The holder and the standby server, as real processes on a loopback port. */
-import { execFile } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import path from 'node:path';
-import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { addressFile } from '../../../node-agent/dns/dns-files.js';
 import { DnsServer, type Reply } from '../../../node-agent/dns/dns-server.js';
@@ -145,20 +142,6 @@ check('a draining server completes the query that it has read', async (t) => {
     return answering(DB_ADDRESS)(...query);
   });
   t.is(await ask(DB), DB_ADDRESS);
-});
-
-check('the holder frees the port for an older release, but not for a backup', async (t) => {
-  const { dataDirectory, hold, ask, isPortFree } = await aNode(t);
-  const [file, script] = [addressFile(dataDirectory), path.join(dataDirectory, 'main.js')];
-  writeFileSync(script, 'process.getBuiltinModule("fs").readFileSync(process.argv[3])');
-  await (await hold())();
-  await promisify(execFile)(process.execPath, [script, 'backup', file]);
-  t.is(await ask(DB), DB_ADDRESS);
-  // The holder takes its lease again between two requests.
-  for (let call = 0; call < 2; call++) await callHolder(dataDirectory, 'address');
-  t.false(isPortFree());
-  await promisify(execFile)(process.execPath, [script, 'up', file]);
-  t.true(isPortFree());
 });
 
 check('the holder exits on request, without its data directory, and without pods', async (t) => {

@@ -19,12 +19,10 @@ import { silence } from './scenarios/silence.js';
 import type { Scenario } from './scenarios/scenario.js';
 import { storeMoves } from './scenarios/store-moves.js';
 import { upgrade } from './scenarios/upgrade.js';
+import { LAST_RELEASE } from '../../../harness/releases/release.js';
 import { runOfMutants } from './without-fence.js';
 
 const [name = 'by-chance', ...names] = process.argv.slice(2);
-/** A release with an older storage format, so that finishing the upgrade changes the format under load. */
-const released = 'cc81587';
-const RELEASE_WITHOUT_INDEXES = '5b83b8b1';
 const setting = (variable: string, otherwise: number) => Number(process.env[variable] ?? otherwise);
 const amount = (variable: string, otherwise: number): number =>
   parseAmount(variable, process.env[variable] ?? String(otherwise));
@@ -42,8 +40,8 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   away: () => outages(30_000),
   'lost-tail': () => lostTail,
   'store-moves': () => storeMoves(count(12)),
-  indexes: () => indexes(names[0] ?? RELEASE_WITHOUT_INDEXES, say),
-  upgrade: () => upgrade(names[0] ?? released, say),
+  indexes: () => indexes(names[0] ?? LAST_RELEASE, say),
+  upgrade: () => upgrade(names[0] ?? LAST_RELEASE, say),
 };
 
 selectParts([...Object.keys(scenarios), 'fence'], [name]);

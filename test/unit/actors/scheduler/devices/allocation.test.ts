@@ -241,13 +241,6 @@ test('an init container reuses the devices of later containers for an extended r
   t.is(plan.claims[0]!.allocation.devices!.results!.length, 3);
 });
 
-test('a node with an agent that would ignore claims is rejected', async (t) => {
-  const { state, podFor } = await stateWith(local('x'));
-  const old = { ...aNode('a'), status: { nodeInfo: { kubeletVersion: 'v1.36.0+troupe.0.1.0' } } };
-  const verdicts = state.assess(podFor(one()), [], [nodeFacts(old as unknown as KubeObject)]) as Map<string, object>;
-  t.deepEqual(verdicts.get('a'), { reason: 'node(s) had an agent of a release without resourceclaims' });
-});
-
 test("a node cannot hide another node's devices by publishing under the name of their pool", async (t) => {
   const pool = { name: 'a', generation: 99, resourceSliceCount: 5 };
   const { pick } = await stateWith(local('x'), aSlice('impostor', ['y'], { nodeName: 'b', pool }));
