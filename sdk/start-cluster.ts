@@ -97,7 +97,7 @@ function readLine(stream: Socket): Promise<string | undefined> {
   });
 }
 
-/** The launcher finds Troupe's own Node.js. In a checkout it would also rebuild, under the feet of other tests. */
+/** In a checkout, the launcher would rebuild under the feet of other tests. */
 function troupeCommand(): readonly [string, ...string[]] {
   const root = findPackageRoot(path.dirname(fileURLToPath(import.meta.url)));
   const inCli = (name: string) => path.join(root, 'cli', name);

@@ -168,27 +168,25 @@ await build({
 });
 
 // `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.
-// The SDK still runs on the versions of Node.js that earlier releases supported.
 const sdkOptions = {
   absWorkingDir: root,
   metafile: true,
   bundle: true,
   format: 'esm',
   platform: 'node',
+  target: 'node26',
   logLevel: 'warning',
 };
 const sdk = await build({
   ...sdkOptions,
   entryPoints: ['sdk/index.ts'],
   outfile: path.join(compiled, 'sdk-package/sdk.js'),
-  target: 'node18',
 });
-// Jest, and Node.js before 20.19, cannot require an ES module.
+// Jest cannot require an ES module.
 const commonSdk = await build({
   ...sdkOptions,
   entryPoints: ['sdk/index.ts'],
   outfile: path.join(compiled, 'sdk-package/sdk.cjs'),
-  target: 'node18',
   format: 'cjs',
   define: { 'import.meta.url': 'moduleUrl' },
   banner: { js: `'use strict';\nconst moduleUrl = require('node:url').pathToFileURL(__filename).href;` },
@@ -197,7 +195,6 @@ const runner = await build({
   ...sdkOptions,
   entryPoints: ['sdk/process/pod-main.ts'],
   outfile: path.join(compiled, 'sdk-package/runner.mjs'),
-  target: 'node24', // A deployed extension keeps its image.
   minifySyntax: true,
   minifyWhitespace: true,
   plugins: [requireHttp, omitStartCluster],
@@ -207,25 +204,8 @@ const typeTransformer = await build({
   ...sdkOptions,
   entryPoints: ['amaro'],
   outfile: path.join(compiled, 'sdk-package/transform-types.cjs'),
-  target: 'node26',
   format: 'cjs',
 });
-
-// An installed package runs this on the Node.js of the PATH, if that one is too old for the server.
-await build({
-  ...sdkOptions,
-  entryPoints: ['cli/provide-node/main.ts'],
-  outfile: path.join(compiled, 'provide-node/main.mjs'),
-  target: 'node18',
-});
-const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
-const pins = Object.entries(packages)
-  .filter(([, { bin }]) => bin?.node)
-  .map(([location, { name = path.basename(location), version, integrity, os, cpu }]) => [
-    `${os}-${cpu}`,
-    { name, version, integrity },
-  ]);
-writeFileSync(path.join(compiled, 'provide-node/pins.json'), JSON.stringify(Object.fromEntries(pins)));
 
 // Running servers may still load chunks of earlier bundles, so those are removed only before packaging.
 if (process.env.npm_lifecycle_event === 'prepare') {

@@ -1,15 +1,14 @@
 # One image with Troupe, nats-server and redis-server. Build it from the root of a checkout:
 #     docker build -f deploy/compose/Dockerfile -t troupe:local .
-FROM debian:bookworm-slim AS built
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libatomic1 nodejs npm
+FROM node:26.13.0-bookworm-slim AS built
 WORKDIR /opt/troupe
 COPY . .
-# Installs the locked dependencies, including Node 26, then compiles and bundles.
+# Installs the locked dependencies, then compiles and bundles.
 RUN node cli/bootstrap.cjs build
 
-FROM debian:bookworm-slim
+FROM node:26.13.0-bookworm-slim
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends ca-certificates libatomic1 nodejs nats-server redis-server \
+  && apt-get install -y --no-install-recommends ca-certificates nats-server redis-server \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=built /opt/troupe /opt/troupe
 

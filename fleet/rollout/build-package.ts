@@ -5,6 +5,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
+import { isSelfContainedNode } from '../../runtime/process/self-contained-node.js';
 import { release } from '../../schemas/release.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
 import { type PackageManifest, type PackagePart, partFile } from './package-manifest.js';
@@ -13,7 +14,10 @@ import { packProgram } from './program-archive.js';
 /** Values of `process.arch` by the `e_machine` field of an ELF header. */
 const ARCHITECTURES: Readonly<Record<number, string>> = { 62: 'x64', 183: 'arm64' };
 
-/** Stores the parts in the data directory. `nodeBinary` is Node.js for another architecture. Throws one line. */
+/**
+ * Stores the parts in the data directory. `nodeBinary` is Node.js for another architecture. The running Node.js is left
+ * out if workers could not run a copy of it. Throws one line.
+ */
 export function buildPackage(
   data: string,
   rollout: Pick<PackageManifest, 'id' | 'timeoutMs' | 'allowsDowngrade'>,
@@ -30,7 +34,8 @@ export function buildPackage(
   };
   const versions = new InstalledVersions(data);
   const name = versions.installRunningVersion();
-  const binaries = Object.entries({ [process.arch]: readFileSync(process.execPath), ...other });
+  const own = isSelfContainedNode() ? { [process.arch]: readFileSync(process.execPath) } : {};
+  const binaries = Object.entries({ ...own, ...other });
   return {
     ...rollout,
     name,

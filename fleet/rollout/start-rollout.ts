@@ -55,7 +55,10 @@ export async function startRollout(options: StartRolloutOptions, clock: Pick<Clo
       : records.add(ROLLOUT_SECRET, 'rollout', rollout),
   );
   if (!isStored) refuse("the cluster's rollout was modified concurrently. Run the command again");
-  const node = `${megabytes(manifest.node[process.arch]!.bytes)} more unless it runs Node.js ${manifest.nodeVersion}`;
+  const nodePart = manifest.node[process.arch];
+  const node = nodePart
+    ? `${megabytes(nodePart.bytes)} more unless it runs Node.js ${manifest.nodeVersion}`
+    : `fails unless it runs Node.js ${manifest.nodeVersion}, because this machine's build cannot be copied: --node-binary takes the one from nodejs.org`;
   return `Started the rollout of ${manifest.name}. Each worker downloads ${megabytes(manifest.program.bytes)}, and ${node}.\n\`${commandLine('upgrade', ['workers'])}\` shows its progress.\n`;
 }
 

@@ -14,10 +14,12 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
 } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
+import { isSelfContainedNode } from '../../runtime/process/self-contained-node.js';
 import { type Release, release, DEFAULT_FORMAT } from '../../schemas/release.js';
 import { settingCatalog } from '../settings/setting-flags.js';
 
@@ -119,7 +121,7 @@ export class InstalledVersions {
 
 /**
  * Makes the files world-readable regardless of the umask, because hosts and gateways run as separate users. The Node
- * binary is skipped, since it may be a hard link to the installed file.
+ * binary is skipped, since it may be a link to the installed file.
  */
 function makeWorldReadable(directory: string): void {
   chmodSync(directory, 0o755);
@@ -138,8 +140,10 @@ function copyBundle(from: string, to: string): void {
   linkRunningNode(to);
 }
 
-export function linkRunningNode(versionDirectory: string): void {
+/** An executable that needs its installation's libraries gets a symbolic link, so that it is upgraded with them. */
+export function linkRunningNode(versionDirectory: string, isSelfContained = isSelfContainedNode()): void {
   const node = path.join(versionDirectory, 'node');
+  if (!isSelfContained) return symlinkSync(process.execPath, node);
   try {
     linkSync(process.execPath, node); // A package upgrade replaces the directory entry, not the file.
   } catch {

@@ -37,11 +37,12 @@ function resolveCommit(commit: string): string {
   return stdout.trim();
 }
 
-/** Why a package is a dependency does not affect what is installed. */
+/** Why a package is a dependency does not affect what is installed. A build without its own Node.js uses this one. */
 function packagesOf(root: string): Set<string> {
   const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
-  const entries = Object.entries<{ readonly integrity?: string }>(packages);
-  return new Set(entries.map(([location, { integrity }]) => `${location} ${integrity}`));
+  const entries = Object.entries<{ readonly integrity?: string; readonly bin?: { readonly node?: string } }>(packages);
+  const needed = entries.filter(([, { integrity, bin }]) => integrity !== undefined && bin?.node === undefined);
+  return new Set(needed.map(([location, { integrity }]) => `${location} ${integrity}`));
 }
 
 /** Uses hard links, or copies across file systems. A build with other dependencies installs its own. */

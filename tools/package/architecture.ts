@@ -1,5 +1,5 @@
 /** The names of the CPU architectures that packages are built for. */
-import type { Cpu } from './linux-binaries.js';
+import type { Cpu } from './packaged-node.js';
 
 export interface Architecture {
   readonly cpu: Cpu;

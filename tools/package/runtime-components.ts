@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Component, licenseTextIn, npmComponent, packageDirectoriesOf } from '../licenses/components.js';
 import { readNotices } from '../licenses/notices.js';
-import { type Cpu, nodeVersionFor } from './linux-binaries.js';
+import { PACKAGED_NODE_DIRECTORY, PACKAGED_NODE_VERSION } from './packaged-node.js';
 
 /** The C libraries that are compiled into lmdb's native module. */
 const LINKED = [
@@ -12,9 +12,9 @@ const LINKED = [
 ];
 
 /** `root` is a checkout that has been built. */
-export function runtimeComponents(root: string, cpu: Cpu, staged: string): Component[] {
+export function runtimeComponents(root: string, staged: string): Component[] {
   const modules = packageDirectoriesOf(globSync('node_modules/**/package.json', { cwd: staged }));
-  const version = nodeVersionFor(root, cpu);
+  const version = PACKAGED_NODE_VERSION;
   return [
     ...['bundle', 'dashboard', 'sdk-package'].flatMap((name) => readNotices(path.join(root, 'build', name))),
     ...modules.map((directory) => npmComponent(root, path.resolve(staged, directory))),
@@ -27,7 +27,7 @@ export function runtimeComponents(root: string, cpu: Cpu, staged: string): Compo
       cpe: `cpe:2.3:a:nodejs:node.js:${version}:*:*:*:*:*:*:*`,
       license: 'MIT',
       // This includes the licenses of V8, OpenSSL and Node's other libraries.
-      text: licenseTextIn(path.join(staged, 'node_modules/troupe')),
+      text: licenseTextIn(path.join(staged, PACKAGED_NODE_DIRECTORY)),
     },
   ];
 }

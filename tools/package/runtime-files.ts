@@ -12,12 +12,12 @@ import { packageDirectoriesOf } from '../licenses/components.js';
 import { writeNotices } from '../licenses/notices.js';
 import { runtimeComponents } from './runtime-components.js';
 import { stageLinuxBinaries } from './linux-binaries.js';
+import { PACKAGED_NODE_DIRECTORY } from './packaged-node.js';
 import type { Architecture } from './architecture.js';
 
 const run = promisify(execFile);
 const bundle = path.join('build', 'bundle');
-/** troupe.sh looks for Node here. */
-const nodeFile = 'node_modules/troupe/bin/node';
+const nodeFile = path.join(PACKAGED_NODE_DIRECTORY, 'bin', 'node');
 const nativeModule = 'lmdb';
 
 export interface Source {
@@ -49,7 +49,7 @@ export async function stageRuntimeFiles({ root, architecture }: Source, director
     `${JSON.stringify({ ...rest, scripts: undefined }, undefined, 2)}\n`,
   );
   await stageLinuxBinaries(root, architecture.cpu, directory);
-  writeNotices(root, 'troupe', directory, runtimeComponents(root, architecture.cpu, directory));
+  writeNotices(root, 'troupe', directory, runtimeComponents(root, directory));
   if (architecture.cpu === process.arch) await strip(path.join(directory, nodeFile));
 }
 

@@ -1,4 +1,4 @@
-/** Chooses the image of an extension's pod. On a single node, it builds one from Troupe's own Node.js. */
+/** Chooses the image of an extension's pod. On a single node, it builds one from the running Node.js. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,6 +7,7 @@ import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { findCluster } from '../../../client/find-cluster.js';
 import { imageArchive } from '../../../node-agent/containers/image-archive.js';
 import { type TarEntry, tarArchive } from '../../../node-agent/containers/tar-archive.js';
+import { isSelfContainedNode } from '../../../runtime/process/self-contained-node.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import { BASE_IMAGE } from '../../../server/node/container/base-image.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
@@ -82,7 +83,7 @@ export function chooseImage(all: readonly Node[], given: string | undefined, opt
       `this cluster has no node that runs real containers: use \`${followUpLine('extension run', ['FILE'])}\` instead`,
     );
   if (given !== undefined) return { image: given };
-  const directory = nodes.length === 1 ? localDirectoryOf(nodes[0]!, options) : undefined;
+  const directory = nodes.length === 1 && isSelfContainedNode() ? localDirectoryOf(nodes[0]!, options) : undefined;
   if (directory === undefined) return { image: PUBLIC_IMAGE };
   const { metadata, status } = nodes[0]!;
   const provide = async (progress: Progress) => {

@@ -28,7 +28,7 @@ async function bundle(entry: string, dependencies: ReadonlySet<string>): Promise
       write: false,
       format: 'esm',
       platform: 'node',
-      target: 'node24',
+      target: 'node26',
       minify: true,
       keepNames: true,
       external: [SDK_SPECIFIER],

@@ -5,7 +5,7 @@ import type { FindLogins } from '../../../node-agent/containers/node-logins.js';
 import { pullWithAnyAuth } from '../../../node-agent/pod/pull-attempts.js';
 import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
 
-/** The version is that of the Node.js packages for Linux. Change it with the digest, which alone selects what is pulled. */
+/** The version is that of the packages for servers. Change it with the digest, which alone selects what is pulled. */
 export const BASE_IMAGE = 'node:26.13.0-bookworm-slim';
 /** The digest of the tag's multi-architecture index, from `repos/node/remote` in the repository docker-library/repo-info. */
 export const BASE_IMAGE_DIGEST = 'sha256:add5c17c14752c54d2f3d519ec46a3815684d41c33f198bcb09fb998f7dcbf68';

@@ -132,7 +132,7 @@ test('the development tools and the compiler wait for the first command that nee
   };
   t.deepEqual(await callsOf('up'), ['install', 'bundle', 'run']);
   t.deepEqual(await callsOf('test'), ['install all', 'declare', 'compile', 'test']);
-  t.deepEqual(await callsOf('install --all'), []);
+  t.deepEqual(await callsOf('install'), []);
   writeFileSync(path.join(folder, 'cli', 'main.ts'), '// Edited.');
   t.deepEqual(await callsOf('up'), ['bundle', 'run']);
   t.deepEqual(await callsOf('extension new mine'), ['declare', 'run']);
@@ -141,7 +141,7 @@ test('the development tools and the compiler wait for the first command that nee
   t.deepEqual([await callsOf('test'), await callsOf('up')], [['test'], ['run']]);
   writeFileSync(path.join(folder, 'package-lock.json'), '{}');
   t.deepEqual(await callsOf('up'), ['install', 'bundle', 'run']);
-  t.deepEqual(await callsOf('install --all'), ['install all']);
+  t.deepEqual(await callsOf('install'), ['install all']);
 });
 
 test('a build step that was killed is repeated, although no source has changed', async (t) => {
@@ -209,57 +209,64 @@ test('if npm waits for an unresponsive registry, a line reports it and names a c
 });
 
 /** The environment in which every Node claims to be that version on that platform. */
-function pretending({ folder }: Checkout, version: string, platform = 'linux', arch = 'x64'): NodeJS.ProcessEnv {
+function pretending({ folder }: Checkout, version: string, platform = 'linux'): NodeJS.ProcessEnv {
   const file = path.join(folder, 'pretend.cjs');
   const define = (object: string, name: string, value: string) =>
     `Object.defineProperty(${object}, '${name}', { value: '${value}' });`;
   const lines = [define('process.versions', 'node', version), define('process', 'platform', platform)];
-  writeFileSync(file, [...lines, define('process', 'arch', arch)].join('\n'));
-  return { NODE_OPTIONS: `--require ${file}`, PATH: `${folder}/path:${path.dirname(process.execPath)}:/usr/bin:/bin` };
+  writeFileSync(file, lines.join('\n'));
+  // `--version` loads no module.
+  const node = `#!/bin/sh\n[ "$1" = --version ] && exec echo v${version}\nexec '${process.execPath}' "$@"\n`;
+  writeFileSync(path.join(folder, 'path', 'node'), node, { mode: 0o755 });
+  return { NODE_OPTIONS: `--require ${file}`, PATH: `${folder}/path:/usr/bin:/bin` };
 }
 
 const runScript = (script: string, env: NodeJS.ProcessEnv) =>
-  spawnSync('sh', [script, 'up'], { env, encoding: 'utf8' });
+  spawnSync('/bin/sh', [script, 'up'], { env, encoding: 'utf8' });
 
 test('a Node that cannot run Troupe is reported in one line, before anything is installed', (t) => {
   const checkout = aCheckout(t);
-  const cases = [
-    ['22.1.0', 'freebsd', /^troupe: npm has no Node 26 package for freebsd-x64, and this is Node 22.1.0: .*\n$/],
-    ['12.22.9', 'darwin', /^troupe: Node 26 not found .*nodejs.org\n$/],
-    ['26.15.1', 'win32', /^troupe: .*use WSL2.*\n$/],
+  const script = path.join(checkout.folder, 'cli/troupe.sh');
+  const runBootstrap = (env: NodeJS.ProcessEnv) =>
+    spawnSync(process.execPath, [path.join(checkout.folder, 'cli/bootstrap.cjs'), 'test'], { env, encoding: 'utf8' });
+  const refusals = [
+    [runScript(script, pretending(checkout, '25.9.0')), /^troupe: Node.js 26 or later .* has v25.9.0: .*sudo.*\n$/],
+    [runScript(script, pretending(checkout, '8.17.0')), /^troupe: Node.js 26 or later .* has v8.17.0: .*\n$/],
+    [runScript(script, { PATH: '/nonexistent' }), /^troupe: Node.js 26 or later .* has none: .*\n$/],
+    [runBootstrap(pretending(checkout, '25.9.0')), /^troupe: Node.js 26 or later .* this is v25.9.0: .*\n$/],
+    [runBootstrap(pretending(checkout, '26.15.1', 'win32')), /^troupe: .*use WSL2.*\n$/],
   ] as const;
-  for (const [version, platform, message] of cases) {
-    const { status, stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version, platform));
+  for (const [{ status, stderr }, message] of refusals) {
     t.regex(stderr, message);
     t.is(status, 1);
   }
   t.deepEqual(checkout.calls(), []);
 });
 
-test('on macOS, an older Node hands over to the Node 26 that npm installs', (t) => {
-  const { optionalDependencies } = JSON.parse(
-    readFileSync(path.join(root, 'tools/node-packages/package.json'), 'utf8'),
-  );
-  for (const arch of ['arm64', 'x64']) {
-    const checkout = aCheckout(t);
-    const name = Object.keys(optionalDependencies).find((candidate) => candidate.endsWith(`darwin-${arch}`));
-    const install = `mkdir -p node_modules/${name}/bin; ln -s ${process.execPath} node_modules/${name}/bin/node`;
-    writeFileSync(path.join(checkout.folder, 'path', 'npm'), `#!/bin/sh\n${install}\n`);
-    const { stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, '20.19.0', 'darwin', arch));
-    t.deepEqual(checkout.calls(), ['bundle', 'run'], stderr);
-    t.true(existsSync(path.join(checkout.folder, 'node_modules/.bin/node')), 'the link that npm 9 omits');
-  }
+function putOwnNode({ folder }: Checkout, script: string): void {
+  mkdirSync(path.join(folder, 'node_modules/troupe/bin'), { recursive: true });
+  writeFileSync(path.join(folder, 'node_modules/troupe/bin/node'), script, { mode: 0o755 });
+}
+
+test('a package for servers prefers its own Node to that of the PATH, but a checkout does not', (t) => {
+  const checkout = aCheckout(t);
+  const script = path.join(checkout.folder, 'cli/troupe.sh');
+  putOwnNode(checkout, '#!/bin/sh\n[ "$1" = --version ] && echo v26.13.0 || echo own\n');
+  t.is(runScript(script, pretending(checkout, '26.15.1')).stdout, '');
+  t.deepEqual(checkout.calls(), ['install', 'bundle', 'run']);
+  rmSync(path.join(checkout.folder, 'cli/bootstrap.cjs'));
+  t.is(runScript(script, pretending(checkout, '26.15.1')).stdout, 'own\n');
+  t.is(runScript(script, { PATH: '/nonexistent' }).stdout, 'own\n');
 });
 
-test("in a checkout without glibc, npm's Node is passed over for a recent one on the PATH, or explained", (t) => {
+test("a package's own Node that does not run is passed over for a recent one on the PATH, or explained", (t) => {
   const checkout = aCheckout(t);
-  const broken = path.join(checkout.folder, 'node_modules/troupe/bin/node');
-  mkdirSync(path.dirname(broken), { recursive: true });
-  writeFileSync(broken, '#!/lib64/missing-loader\n', { mode: 0o755 });
+  rmSync(path.join(checkout.folder, 'cli/bootstrap.cjs'));
+  putOwnNode(checkout, '#!/lib64/missing-loader\n');
   const startWith = (version: string) => runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version));
-  t.regex(startWith('22.1.0').stderr, /\ntroupe: npm's Node 26 does not run .*glibc.*Alpine.*\n$/);
+  t.regex(startWith('22.1.0').stderr, /^troupe: the package's Node.js does not run .*libatomic.*\n$/);
   t.is(startWith('26.15.1').status, 0);
-  t.deepEqual(checkout.calls(), ['install', 'bundle', 'run']);
+  t.deepEqual(checkout.calls(), ['run']);
 });
 
 test('a later Node starts without the V8 flags if it rejects one, in a checkout and in a package', (t) => {

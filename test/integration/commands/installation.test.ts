@@ -1,7 +1,7 @@
 /** The package, as installed by npm, runs a cluster in an empty directory. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { chownSync, existsSync, globSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -35,7 +35,7 @@ class User {
   ) {
     if (failure) throw new Error(failure);
     if (who.uid !== undefined) chownSync(this.folder, who.uid, who.gid!);
-    const env = { HOME: this.folder, PATH: '/usr/bin:/bin' };
+    const env = { HOME: this.folder, PATH: `${path.dirname(process.execPath)}:/usr/bin:/bin` };
     this.#options = { cwd: this.folder, env, ...who };
     t.teardown(async () => {
       await this.runs('down', '--purge');
@@ -101,9 +101,10 @@ check('an unprivileged user runs a cluster from a read-only installation', async
   await runsACluster(t, user);
 });
 
-check('a project can run Troupe as a dependency without changing the Node.js of its own scripts', async (t) => {
+check('a project can run Troupe as a dependency, which brings no Node.js', async (t) => {
   const bin = path.join(installed, 'project', 'node_modules', '.bin');
   await runsACluster(t, new User(t, path.join(bin, 'troupe')));
+  t.deepEqual(globSync('**/bin/node', { cwd: path.dirname(bin) }), []);
   t.false(existsSync(path.join(bin, 'node')));
 });
 

@@ -23,15 +23,6 @@ interface Started {
   readonly output: () => string;
 }
 
-/**
- * The PATH without the directories that `npm test` prepends. Otherwise npm would run on the server's own Node.js, which
- * is in no user's PATH, and share memory with it.
- */
-function usersPath(): string {
-  const folders = (process.env['PATH'] ?? '').split(path.delimiter);
-  return folders.filter((folder) => !folder.includes('node_modules')).join(path.delimiter);
-}
-
 /** Another test's `troupe status` queries every cluster that it can reach, after which the server has not been idle. */
 const inOwnNetwork = whyNoKernel() ? [] : ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
@@ -42,7 +33,7 @@ async function npmStart(t: ExecutionContext, prefix: readonly string[] = []): Pr
   const [program, ...args] = [...prefix, 'npm', 'start', '--', ...flags];
   const npm = spawn(program!, args, {
     cwd: root,
-    env: { ...process.env, PATH: usersPath(), TROUPE_TEST_FREEZE: '0' }, // Frozen objects take more memory.
+    env: { ...process.env, TROUPE_TEST_FREEZE: '0' }, // Frozen objects take more memory.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -104,7 +95,7 @@ test.serial("Ctrl-C stops the cluster gracefully, although npm repeats the termi
 const npmRun = (words: string, more: NodeJS.ProcessEnv = {}) =>
   spawnSync('npm', words.split(' '), {
     cwd: root,
-    env: { ...process.env, PATH: usersPath(), ...more },
+    env: { ...process.env, ...more },
     encoding: 'utf8',
   });
 

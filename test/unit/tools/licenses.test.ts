@@ -74,7 +74,7 @@ test('a package lists the code that its dependencies have compiled in', (t) => {
   const staged = mkdtempSync(path.join(tmpdir(), 'troupe-licenses-'));
   t.teardown(() => rmSync(staged, { recursive: true }));
   mkdirSync(path.join(staged, 'node_modules/troupe'), { recursive: true });
-  const listed = runtimeComponents(root, 'x64', staged);
+  const listed = runtimeComponents(root, staged);
   for (const name of ['node-addon-api', 'liblmdb', 'lz4'])
     t.regex(listed.find((each) => each.name === name)?.text ?? '', /copyright/i, name);
 });

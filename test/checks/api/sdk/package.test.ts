@@ -100,7 +100,7 @@ test('an extension that imports a package is bundled with the esbuild of its pro
 });
 
 if (installedProject) {
-  test("the system's Node.js imports troupe/sdk, and the package's other files as before", async (t) => {
+  test("Node.js imports troupe/sdk, and the package's other files", async (t) => {
     const project = new Project(t);
     project.write(
       'main.mjs',
@@ -108,7 +108,7 @@ if (installedProject) {
       import { Pod } from 'troupe/sdk';
       console.log(Pod.plural, createRequire(import.meta.url)('troupe/package.json').name);`,
     );
-    t.is(await project.ok('PATH=/usr/bin:$PATH node main.mjs'), 'pods troupe\n');
+    t.is(await project.ok('node main.mjs'), 'pods troupe\n');
   });
 
   for (const name of EXAMPLES)

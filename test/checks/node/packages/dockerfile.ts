@@ -1,12 +1,13 @@
 /**
- * Builds deploy/compose/Dockerfile, unchanged, on a machine without a network. Its base image is a minimal Debian from
- * debootstrap, whose apt and npm are configured for mirrors on that machine's loopback address.
+ * Builds deploy/compose/Dockerfile, unchanged, on a machine without a network. The stand-in for its base image is a
+ * minimal Debian from debootstrap with this Node.js and npm. apt and npm use mirrors on that machine's loopback address.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { promisify, stripVTControlCharacters } from 'node:util';
+import { findExecutable } from '../../../../runtime/programs/find-executable.js';
 import type { Progress } from '../../../../server/process/progress.js';
 import { type BareDebian, minimalDebian } from './bare-debian.js';
 import { aptRepository, npmRepository } from './local-mirrors.js';
@@ -53,13 +54,29 @@ async function importBase(machine: BareDebian, root: string, name: string): Prom
     '--exclude=./etc/apt/sources.list',
   ];
   await run('tar', ['-cf', machine.fileIn('root/base.tar'), ...excluded, '-C', root, '.']);
+  await addNode(machine.fileIn('root/base.tar'));
   await machine.types(`
     cd "$(mktemp -d)"
     mkdir -p etc/apt etc/dpkg/dpkg.cfg.d usr/sbin
     echo 'deb [trusted=yes] ${MIRROR}/apt ./' > etc/apt/sources.list
     echo force-unsafe-io > etc/dpkg/dpkg.cfg.d/docker-apt-speedup
     printf '#!/bin/sh\\nexit 101\\n' > usr/sbin/policy-rc.d && chmod 755 usr/sbin/policy-rc.d
-    find . -type f | tar -rf /root/base.tar -T -
+    mkdir -p usr/local/bin && ln -s ../lib/node_modules/npm/bin/npm-cli.js usr/local/bin/npm
+    find . ! -type d | tar -rf /root/base.tar -T -
     docker import --change 'ENV npm_config_registry=${MIRROR}/npm/' /root/base.tar ${name}
     rm /root/base.tar`);
+}
+
+/** Appends Node.js, its libatomic and npm to an archive, where the official image has them. */
+async function addNode(archive: string): Promise<void> {
+  const append = (source: string, target: string) => {
+    const name = path.basename(source);
+    const rename = `--transform=s,^${name},./${target},`;
+    return run('tar', ['-rhf', archive, rename, '-C', path.dirname(source), name]);
+  };
+  const { stdout: libraries } = await run('ldd', [process.execPath]);
+  const libatomic = /\/\S{1,4096}\/libatomic\.so\.1/.exec(libraries)?.[0];
+  await append(process.execPath, 'usr/local/bin/node');
+  if (libatomic) await append(libatomic, 'usr/lib/libatomic.so.1');
+  await append(path.resolve(realpathSync(findExecutable('npm')!), '../..'), 'usr/local/lib/node_modules/npm');
 }

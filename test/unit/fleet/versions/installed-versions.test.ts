@@ -1,8 +1,18 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { InstalledVersions } from '../../../../fleet/versions/installed-versions.js';
+import { InstalledVersions, linkRunningNode } from '../../../../fleet/versions/installed-versions.js';
 
 function aFolder(t: ExecutionContext): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-programs-'));
@@ -52,4 +62,12 @@ test.serial('after a version fails to start, the previous rollback target is res
   programs.select('broken');
   programs.restoreSelection(chosen);
   t.deepEqual(programs.selection, { current: 'good', before: 'old' });
+});
+
+test("a version has its own Node.js, unless that needs its installation's libraries", (t) => {
+  const [own, linked] = [aFolder(t), aFolder(t)];
+  linkRunningNode(own, true);
+  t.true(lstatSync(path.join(own, 'node')).isFile());
+  linkRunningNode(linked, false);
+  t.is(readlinkSync(path.join(linked, 'node')), process.execPath);
 });

@@ -1,4 +1,4 @@
-/** Downloads one package with npm, and so with the user's registry, proxy and cache. Runs on Node 18. */
+/** Downloads one package with npm, and so with the user's registry, proxy and cache. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -10,7 +10,7 @@ const run = promisify(execFile);
 const DOWNLOAD_MS = 600_000;
 
 /** As in package-lock.json. */
-export interface PinnedPackage {
+interface PinnedPackage {
   readonly name: string;
   readonly version: string;
   readonly integrity: string;
