@@ -77,8 +77,7 @@ const addNames = (text: string, before = ''): string =>
 
 function addPermissions(program: Command): void {
   program
-    .command('rights')
-    .alias('permissions')
+    .command('permissions')
     .description('Generate or update the NATS and Redis credentials and ACLs of a manually installed cluster')
     .requiredOption('--out <dir>', 'Output directory; use one per NATS and Redis pair, for all clusters on them')
     .option('--cluster <name>', 'Cluster name', 'troupe')

@@ -1,12 +1,9 @@
 /** The names under which commands are shown, and other words that select them. */
 import type { Command } from 'commander';
 
-/** The released names stay, because units, scripts and older machines use them. */
+/** Installed systemd units, and the rollouts of 0.3.0, call these commands by the names of their definitions. */
 const SHOWN_NAMES: ReadonlyMap<string, string> = new Map([
-  ['edge', 'ingress-proxy'],
-  ['keeper', 'failover-manager'],
   ['node', 'node-agent'],
-  ['rights', 'permissions'],
   ['run', 'supervisor'],
 ]);
 

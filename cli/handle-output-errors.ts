@@ -1,7 +1,7 @@
 import { stderr } from '../server/process/terminal.js';
 
 /** The commands whose output is only a log, or a link whose closing they handle themselves. */
-const SERVER_COMMANDS = ['up', 'run', 'host', 'gateway', 'node', 'node-container', 'keeper'];
+const SERVER_COMMANDS = ['up', 'run', 'host', 'gateway', 'node', 'node-container', 'failover-manager'];
 
 /**
  * A server drops the lines that it cannot write, as on a full disk. Other commands fail, since their output is lost,

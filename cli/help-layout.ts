@@ -19,7 +19,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'monitoring',
     'explain-placement',
     'network',
-    'edge',
+    'ingress-proxy',
     'support-bundle',
   ],
   'Multi-node cluster commands:': [
@@ -37,7 +37,14 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Edge site and multi-cluster commands:': ['sites', 'enrolment', 'federation'],
   'Security commands:': ['user', 'access', 'certs'],
   'Other commands:': ['completion', 'version'],
-  'Internal process and manual installation commands:': ['run', 'host', 'gateway', 'node', 'keeper', 'rights'],
+  'Internal process and manual installation commands:': [
+    'run',
+    'host',
+    'gateway',
+    'node',
+    'failover-manager',
+    'permissions',
+  ],
 };
 
 /** For the server processes. Flags that match no pattern are the everyday ones, which are listed first. */

@@ -16,7 +16,7 @@ import { stderr } from '../server/process/terminal.js';
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
 /** The commands that keep running. */
-const SERVERS: readonly string[] = ['up', 'host', 'gateway', 'node', 'node-container', 'keeper', 'run'];
+const SERVERS: readonly string[] = ['up', 'host', 'gateway', 'node', 'node-container', 'failover-manager', 'run'];
 
 await main(process.argv);
 

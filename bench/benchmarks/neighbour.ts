@@ -1,6 +1,6 @@
 /**
  * Measures one team's gets and creates, alone and beside a team that sends the most expensive inputs of
- * `npm run check:fields` from many service accounts.
+ * `npm run check -- fields` from many service accounts.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { api } from '../../schemas/limits.js';

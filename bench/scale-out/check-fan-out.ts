@@ -1,5 +1,5 @@
 /**
- * `npm run check:fan-out` counts, on real processes, what one write costs from 1 to 8 hosts and gateways: the bytes
+ * `npm run check -- fan-out` counts, on real processes, what one write costs from 1 to 8 hosts and gateways: the bytes
  * that NATS delivers, and the scripts that Redis runs. Both include all background work. It fails if the bytes grow by
  * more than 30 %, or if commits are not batched.
  */

@@ -1,6 +1,6 @@
 /**
- * `troupe keeper`: runs this control-plane node's failover manager, which manages the Redis primary and the virtual
- * IPs.
+ * `troupe failover-manager`: runs this control-plane node's failover manager, which manages the Redis primary and the
+ * virtual IPs.
  */
 import { type LeasedAddress, LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
 import type { AddressName, VirtualIps } from './virtual-ips.js';

@@ -207,7 +207,7 @@ const failoverManagerSpec = (directory: FleetDirectory, { data }: Fleet): Proces
   args: [
     ...process.execArgv,
     process.argv[1]!,
-    'keeper',
+    'failover-manager',
     '--fleet',
     path.resolve(directory.file),
     '--data',

@@ -1,4 +1,4 @@
-/** Builds a node's status for `troupe edge`. Private keys are left out. */
+/** Builds a node's status for `troupe ingress-proxy`. Private keys are left out. */
 import { X509Certificate } from 'node:crypto';
 import type { RoutingWarning } from '../../networking/proxy/routing-plan.js';
 import type { ProxyCertificate, RoutingTable } from '../../networking/proxy/routing-table.js';

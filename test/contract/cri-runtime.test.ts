@@ -5,7 +5,7 @@ import { driverChecks } from './driver-checks.js';
 import { type RemoteDriver, startRemoteDriver } from './remote-driver.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 
-// The machine's containerd comes with Docker. `npm run check:containerd` runs the same checks on the newest one.
+// The machine's containerd comes with Docker. `npm run check -- containerd` runs the same checks on the newest one.
 const why = whyNoKernel() ?? (dependencyProblem('containerd') ?? dependencyProblem('ctr'))?.cause;
 let machine: BareMachine | undefined;
 let driver: RemoteDriver | undefined;

@@ -1,4 +1,4 @@
-/** Sweeps and soak tests have a short form for `npm test` and a long form for `npm run check:long`. */
+/** Sweeps and soak tests have a short form for `npm test` and a long form for `npm run check -- long`. */
 
 export const isLong = Boolean(process.env['TROUPE_TEST_LONG']);
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
@@ -13,40 +13,38 @@ import {
   commandLines,
   environmentVariables,
   fieldsOf,
-  npmScripts,
   type Promises,
+  shownInManual,
 } from './promises.js';
-import { directoryOf, releases } from '../harness/releases/release.js';
+import { directoryOf, LAST_RELEASE, releases } from '../harness/releases/release.js';
 import { sdkExports } from './sdk-exports.js';
 
 /** If set, records the current interfaces in that release's directory. Use it on the commit that is being released. */
 const recorded = process.env['TROUPE_RECORD_RELEASE'];
 const why = whyNoCluster();
 const title =
-  'commands, flags, variables, npm scripts, API paths, printed JSON and SDK exports of released versions are still there';
-/** 25f69c8 gave the first answer only until the CRD of ServiceExports was stored, and then the second, like Kubernetes. */
-const CORRECTED = new Map([['multicluster.x-k8s.io prefers v1alpha1', 'multicluster.x-k8s.io prefers v1beta1']]);
+  "the commands, flags, variables, API paths, printed JSON and SDK exports of the last release's manual remain";
+const promisesFile = (release: string): string => path.join(directoryOf(release), 'promises.json');
 
 if (why) test.skip(`${title} (skipped: ${why})`, () => {});
 else
   test(title, async (t) => {
     const today = await promisesOfToday(t);
-    if (recorded)
-      writeFileSync(path.join(directoryOf(recorded), 'promises.json'), `${JSON.stringify(today, null, 1)}\n`);
-    for (const release of releases) {
-      const file = path.join(directoryOf(release), 'promises.json');
-      t.true(existsSync(file), `${release} has its promises`);
-      const promised = JSON.parse(readFileSync(file, 'utf8')) as Promises;
-      for (const [what, lines] of Object.entries(promised) as [keyof Promises, string[]][]) {
-        t.true(lines.length > 0, what);
-        const factsOf = (all: readonly string[]) => (what === 'commands' ? all.flatMap(commandFacts) : all);
-        const kept = new Set(factsOf(today[what]));
-        t.deepEqual(
-          factsOf(lines).filter((fact) => !kept.has(CORRECTED.get(fact) ?? fact)),
-          [],
-          `${what} of ${release} that are gone`,
-        );
-      }
+    if (recorded) {
+      const documented: Promises = { ...today, environment: shownInManual(today.environment) };
+      writeFileSync(promisesFile(recorded), `${JSON.stringify(documented, null, 1)}\n`);
+    }
+    const release = releases.find((name) => LAST_RELEASE.startsWith(name))!;
+    const promised = JSON.parse(readFileSync(promisesFile(release), 'utf8')) as Promises;
+    for (const [what, lines] of Object.entries(promised) as [keyof Promises, string[]][]) {
+      t.true(lines.length > 0, what);
+      const factsOf = (all: readonly string[]) => (what === 'commands' ? all.flatMap(commandFacts) : all);
+      const kept = new Set(factsOf(today[what]));
+      t.deepEqual(
+        factsOf(lines).filter((fact) => !kept.has(fact)),
+        [],
+        `${what} of ${release} that are gone`,
+      );
     }
   });
 
@@ -59,7 +57,6 @@ async function promisesOfToday(t: ExecutionContext): Promise<Promises> {
   const sorted = (lines: readonly string[]) => [...new Set(lines)].sort();
   return {
     commands: sorted(await commandLines()),
-    npmScripts: sorted(npmScripts()),
     environment: sorted(environmentVariables()),
     api: sorted(await apiLines(api)),
     printedJson: sorted(await printedJson(api, troupe, nats.url)),

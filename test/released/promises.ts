@@ -2,6 +2,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
+import { shownName } from '../../cli/command-names.js';
 import { createClientCommand } from '../../cli/commands/k/main.js';
 import { createProgram } from '../../cli/create-program.js';
 import { withHelpGroups } from '../../cli/help-layout.js';
@@ -11,7 +12,6 @@ import type { StoredObject } from '../harness/releases/release.js';
 
 export interface Promises {
   readonly commands: readonly string[];
-  readonly npmScripts: readonly string[];
   readonly environment: readonly string[];
   readonly api: readonly string[];
   readonly printedJson: readonly string[];
@@ -59,6 +59,9 @@ async function helpOf(words: readonly string[]): Promise<string> {
   return command.helpInformation();
 }
 
+/** The manual has only the name under which a command is shown. */
+const withShownName = (line: string): string => line.replace(/^\S+/, shownName);
+
 /** Each command with its arguments, and each of its options: `up --data <dir> (default: "./.troupe")`. */
 export async function commandLines(command: readonly string[] = []): Promise<string[]> {
   const help = await helpOf(command);
@@ -70,7 +73,7 @@ export async function commandLines(command: readonly string[] = []): Promise<str
       .replace(/\n {3,}/g, '  ')
       .split('\n')
       .filter(Boolean);
-  const name = command.join(' ');
+  const name = withShownName(command.join(' '));
   const options = entries('(?:Options|.* options|.* settings)').map((entry) => {
     const [, flags = ''] = /^ {2}(\S.*?)(?: {2}|$)/.exec(entry) ?? [];
     const notes = entry.replace(/\s+/g, ' ').match(NOTES) ?? [];
@@ -81,14 +84,10 @@ export async function commandLines(command: readonly string[] = []): Promise<str
     // Drops the alias in `k|kubectl [args...]`.
     const [usage = '', word = ''] = /^ {2}(\S+).*?(?= {2}|$)/.exec(entry.replace(/^( {2}[\w-]+)\|[\w-]+/, '$1')) ?? [];
     if (word === 'help') return [];
-    return [[name, usage.trim()].filter(Boolean).join(' '), ...(await commandLines([...command, word]))];
+    const line = name ? `${name} ${usage.trim()}` : withShownName(usage.trim());
+    return [line, ...(await commandLines([...command, word]))];
   });
   return [...options, ...(await Promise.all(commands)).flat()];
-}
-
-/** Only the names of the scripts are a public interface, not what they do. */
-export function npmScripts(): string[] {
-  return Object.keys((JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as StoredObject)['scripts']);
 }
 
 /** Environment variables that the product and the files in deploy/ read. */
@@ -99,6 +98,13 @@ export function environmentVariables(): string[] {
   const replaced = deployed.flatMap((text) => [...text.matchAll(/\$\{(TROUPE_[A-Z_]+)/g)]);
   const all = [...names, ...replaced].map(([, own, other]) => own ?? other!);
   return all.filter((name) => !name.startsWith('TROUPE_TEST'));
+}
+
+/** Returns the names that the README or the user documentation mention. */
+export function shownInManual(names: readonly string[]): string[] {
+  const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root, exclude: ['docs/development/**'] });
+  const words = new Set(pages.flatMap((page) => readFileSync(path.join(root, page), 'utf8').split(/\W+/)));
+  return names.filter((name) => words.has(name));
 }
 
 /** Discovery as a client sees it: `apps/v1 deployments create`, `apps/v1 deployments (short name) deploy`. */

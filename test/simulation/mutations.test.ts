@@ -20,7 +20,7 @@ test('the text that each mutation replaces occurs exactly once in its module', (
   );
 });
 
-// One mutation for each kind of simulation. `npm run check:mutations` runs all of them.
+// One mutation for each kind of simulation. `npm run check -- mutations` runs all of them.
 for (const kind of sized({
   short: ['clusters', 'hosts'],
   long: [

@@ -1,4 +1,4 @@
-/** The add-ons that `troupe addon` offers. `check:addons` or `check:acme` must install an entry's chart. */
+/** The add-ons that `troupe addon` offers. The check `addons` or `acme` must install an entry's chart. */
 import type { ApiObject } from '../../../client/session.js';
 
 export interface Addon {

@@ -1,12 +1,11 @@
-/** Defines `troupe edge`. */
+/** Defines `troupe ingress-proxy`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { withKubeconfigFlags, asDefaultSubcommand } from '../network/network-command.js';
 
 export function addIngressProxy(program: Command): void {
   const command = program
-    .command('edge')
-    .alias('ingress-proxy')
+    .command('ingress-proxy')
     .description('Inspect the ingress proxy: routes, request log and URL traces')
     .helpCommand(false);
   asDefaultSubcommand(withKubeconfigFlags(command.command('show', { isDefault: true })))

@@ -1,5 +1,6 @@
 /**
- * `troupe edge`: shows the ingress proxy's routes and request log, and traces URLs. It queries nodes through the API.
+ * `troupe ingress-proxy`: shows the ingress proxy's routes and request log, and traces URLs. It queries nodes through
+ * the API.
  */
 import { text } from 'node:stream/consumers';
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';

@@ -1,6 +1,6 @@
 /**
- * `troupe rights`: generates NATS and Redis users and permissions for a cluster's processes. The directory records the
- * members, so later runs can add and remove some:
+ * `troupe permissions`: generates NATS and Redis users and permissions for a cluster's processes. The directory records
+ * the members, so later runs can add and remove some:
  *
  *     DIR/nats.d/accounts.conf    accounts of all clusters, included by nats-server
  *     DIR/redis.d/users.acl       users of all clusters, redis-server's aclfile

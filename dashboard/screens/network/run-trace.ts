@@ -1,4 +1,4 @@
-/** Runs the traces of `troupe network trace` and `troupe edge trace` in the browser. */
+/** Runs the traces of `troupe network trace` and `troupe ingress-proxy trace` in the browser. */
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import { ingressProxyOf } from '../../../networking/proxy/node-condition.js';
 import { type ApiReader, ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';

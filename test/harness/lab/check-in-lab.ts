@@ -1,4 +1,4 @@
-/** Starts a lab for a `check:*` script, and removes it however the check ends. */
+/** Starts a lab for a check, and removes it however the check ends. */
 import path from 'node:path';
 import { Lab, type LabOptions } from '../../../tools/lab/lab.js';
 import { Progress } from '../../../server/process/progress.js';

@@ -1,4 +1,4 @@
-/** Starts a bare machine for a case of `check:platforms`. */
+/** Starts a bare machine for a case of the `platforms` check. */
 import { debianRoot } from './debian-root.js';
 import { upgradeTo } from './newer-engine.js';
 import type { PlatformContext } from './platform.js';

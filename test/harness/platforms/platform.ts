@@ -1,4 +1,4 @@
-/** What a case of `check:platforms` is. Each file in cases/ exports one as `platform`. */
+/** What a case of the `platforms` check is. Each file in cases/ exports one as `platform`. */
 import type { Progress } from '../../../server/process/progress.js';
 
 export interface Platform {

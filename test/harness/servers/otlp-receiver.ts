@@ -1,4 +1,4 @@
-/** A minimal OTLP/HTTP receiver for traces. `npm run check:log-sinks` also uses the real Collector. */
+/** A minimal OTLP/HTTP receiver for traces. `npm run check -- log-sinks` also uses the real Collector. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,4 @@
-/** What a real nats-server denies to each role, with the accounts that `troupe rights` generates. */
+/** What a real nats-server denies to each role, with the accounts that `troupe permissions` generates. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { connect, nkeyAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import test, { type ExecutionContext } from 'ava';

@@ -1,4 +1,4 @@
-/** An agent with the ACL that `troupe rights` generated before feeds for all nodes existed. */
+/** An agent with the ACL that `troupe permissions` generated before feeds for all nodes existed. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** A NATS and a Redis server with the users that `troupe rights` generates. */
+/** A NATS and a Redis server with the users that `troupe permissions` generates. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** What a real redis-server denies to each role, with the users that `troupe rights` generates. */
+/** What a real redis-server denies to each role, with the users that `troupe permissions` generates. */
 import { Redis } from 'ioredis';
 import test from 'ava';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from '../../../runtime/snapshots/redis/commit-script.js';

@@ -21,9 +21,9 @@ const PATH = '/api/v1/namespaces/default/configmaps';
 const watchers = 500;
 const lists = 20;
 const silentClients = 10_000;
-/** TLS handshakes are most of the work. With `npm run check:connections`, all clients perform one. */
+/** TLS handshakes are most of the work. With `npm run check -- connections`, all clients perform one. */
 const greetingClients = Number(process.env['TROUPE_IDLE_CONNECTIONS'] ?? 100);
-/** The size of each list. `npm run check:connections` uses 10 MB. */
+/** The size of each list. `npm run check -- connections` uses 10 MB. */
 const listBytes = Number(process.env['TROUPE_LIST_BYTES'] ?? 2_000_000);
 const bytesPerConnectionMax = 100_000;
 const silentProgram = fileURLToPath(new URL('../../harness/cluster/silent-clients.js', import.meta.url));

@@ -1,4 +1,4 @@
-/** Service discovery and scraping through the gateway. `check:monitoring` tests them with a real Prometheus. */
+/** Service discovery and scraping through the gateway. The `monitoring` check tests them with a real Prometheus. */
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { until } from '../../harness/deadlines.js';

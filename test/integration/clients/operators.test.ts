@@ -1,5 +1,5 @@
 /**
- * A small sample of what real operators and charts install. `npm run check:operators -- DIR` runs the same checks on
+ * A small sample of what real operators and charts install. `npm run check -- operators DIR` runs the same checks on
  * their own manifests.
  */
 import path from 'node:path';

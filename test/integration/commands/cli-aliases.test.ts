@@ -5,9 +5,7 @@ const commandAliases = {
   nodes: 'machines',
   machine: 'machines',
   'nodes delete': 'machines remove',
-  'edge logs': 'ingress-proxy log',
-  rights: 'permissions',
-  keeper: 'failover-manager',
+  'ingress-proxy logs': 'ingress-proxy log',
   node: 'node-agent',
   'node-agent': 'node-agent',
   run: 'supervisor',
@@ -22,6 +20,11 @@ test('an alias selects the command that it stands for', async (t) => {
   for (const [alias, command] of Object.entries(commandAliases))
     t.regex(await helpOf(alias), new RegExp(`^Usage: troupe ${command}[| ]`), alias);
   t.regex(await helpOf('nodes token'), /^ {2}--control-plane, --control /m);
+});
+
+test('the names that the manual does not show select no command', async (t) => {
+  for (const word of ['edge', 'keeper', 'rights'])
+    t.regex((await runTroupe([word, '--help'])).stderr, /^troupe: unknown command [^\n]*\n$/, word);
 });
 
 test('--data-dir selects a cluster, before or after a command of the built-in client', async (t) => {

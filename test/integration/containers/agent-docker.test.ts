@@ -188,7 +188,7 @@ withDocker('a container gets a read-only image volume and a read-only block devi
 const hasNfs = Boolean(process.env['TROUPE_TEST_NFS']);
 
 (hasNfs ? withDocker : test.serial.skip)(
-  `pods share a directory of an NFS server, and can be deleted while it is unavailable${hasNfs ? '' : ' (skipped: npm run check:nfs has a kernel with NFS)'}`,
+  `pods share a directory of an NFS server, and can be deleted while it is unavailable${hasNfs ? '' : ' (skipped: npm run check -- nfs has a kernel with NFS)'}`,
   async (t) => {
     const served = '/srv/nfs';
     const server = await startNfsServer(served);

@@ -1,4 +1,4 @@
-/** Pulls and image garbage collection on the machine's Docker. `check:platforms` repeats them on other runtimes. */
+/** Pulls and image garbage collection on the machine's Docker. The `platforms` check repeats them on other runtimes. */
 import test from 'ava';
 import Docker from 'dockerode';
 import { dockerOptions } from '../../../node-agent/containers/docker-address.js';

@@ -1,4 +1,4 @@
-/** The log archive with real containers. `npm run check:logs` adds load, outages and an agent without root. */
+/** The log archive with real containers. `npm run check -- logs` adds load, outages and an agent without root. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';

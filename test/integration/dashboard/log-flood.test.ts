@@ -1,6 +1,6 @@
 /**
- * Part of `npm run check:dashboard-logs`: real containers write 5,000 lines a second into an open log viewer. It also
- * covers the charts, because simulated nodes record no usage.
+ * Part of `npm run check -- dashboard-logs`: real containers write 5,000 lines a second into an open log viewer. It
+ * also covers the charts, because simulated nodes record no usage.
  */
 import test from 'ava';
 import { until } from '../../harness/deadlines.js';
@@ -15,7 +15,7 @@ const LINES = 100_000;
 const WRITER = String.raw`i=0; while :; do sleep 0.2 & awk -v i=$i 'BEGIN { for (n = i; n < i + 500; n++) printf "\033[32mINFO\033[0m line %d GET /products?page=7 took 12ms for a client at 192.0.2.1\n", n }'; i=$((i + 500)); wait; done`;
 
 if (process.env['TROUPE_TEST_LONG'] !== '1')
-  test.skip(`${TITLE} (skipped: run npm run check:dashboard-logs)`, () => {});
+  test.skip(`${TITLE} (skipped: run npm run check -- dashboard-logs)`, () => {});
 else
   (await onDashboard({ runtime: 'docker' }))(TITLE, async (t, cluster) => {
     const container = { image: TEST_IMAGE, command: ['sh', '-c', WRITER.replaceAll('$(', '$$$$(')], resources: {} };

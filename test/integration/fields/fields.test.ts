@@ -1,6 +1,6 @@
 /**
  * Puts hostile values into everything that a team with `edit` can send. The short form takes a seeded sample;
- * `npm run check:fields` takes every field. TROUPE_FIELDS selects inputs by a regular expression for their titles.
+ * `npm run check -- fields` takes every field. TROUPE_FIELDS selects inputs by a regular expression for their titles.
  */
 import test from 'ava';
 import type { JsonObject } from '../../../schemas/patch/json-value.js';

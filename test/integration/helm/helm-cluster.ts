@@ -11,7 +11,7 @@ const found = process.env['TROUPE_TEST_HELM'] ? await findHelm() : undefined;
 if (found && 'reason' in found) throw new Error(found.reason);
 export const helmPath = found?.path;
 /** Why the tests are skipped, if they are. */
-export const whyNoHelm = found ? undefined : 'needs the real Helm; run `npm run check:helm`';
+export const whyNoHelm = found ? undefined : 'needs the real Helm; run `npm run check -- helm`';
 
 const MERGE = { type: 'application/merge-patch+json' };
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';

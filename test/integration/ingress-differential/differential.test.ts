@@ -1,6 +1,6 @@
 /**
  * Sends generated requests to Troupe's ingress proxy and to a real nginx that serves the same Ingresses.
- * TROUPE_DIFFERENTIAL_REQUESTS sets their number (`npm run check:ingress-differential`: 20,000), and
+ * TROUPE_DIFFERENTIAL_REQUESTS sets their number (`npm run check -- ingress-differential`: 20,000), and
  * TROUPE_DIFFERENTIAL_SEED selects other requests.
  */
 import test from 'ava';

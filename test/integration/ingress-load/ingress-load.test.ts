@@ -1,7 +1,7 @@
 /**
- * `npm run check:edge` runs clients of four protocols. Every second a pod is deleted and the routes and the certificate
- * change, and the agent is killed as soon as it has recovered. The control plane runs in separate processes, so the
- * changes continue meanwhile. TROUPE_EDGE_SECONDS sets the duration.
+ * `npm run check -- edge` runs clients of four protocols. Every second a pod is deleted and the routes and the
+ * certificate change, and the agent is killed as soon as it has recovered. The control plane runs in separate
+ * processes, so the changes continue meanwhile. TROUPE_EDGE_SECONDS sets the duration.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -24,7 +24,7 @@ const missing =
   (await findSkipReason({ runtime: 'docker' })) ??
   whyNoCluster() ??
   (found.binary === undefined ? found.why : undefined);
-const why = seconds > 0 ? missing : 'npm run check:edge runs it';
+const why = seconds > 0 ? missing : 'npm run check -- edge runs it';
 const check = why ? test.skip : test.serial;
 
 const BACK_DEADLINE_MS = 90_000;

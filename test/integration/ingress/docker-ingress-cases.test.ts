@@ -21,7 +21,7 @@ const why = (await findSkipReason({ runtime: 'docker' })) ?? (found.binary === u
 const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
   why ? test.skip(`${title} (skipped: ${why})`, body) : test.serial(title, body);
 
-/** `npm run check:ingress-cases` waits longer than the proxy's default timeout of 60 seconds. */
+/** `npm run check -- ingress-cases` waits longer than the proxy's default timeout of 60 seconds. */
 const SLOW_SECONDS = Number(process.env['TROUPE_SLOW_RESPONSE_SECONDS'] ?? 3);
 const HOUR_MS = 3_600_000;
 /** The password is `secret`. */

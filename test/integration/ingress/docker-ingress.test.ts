@@ -124,9 +124,9 @@ check(
     await client;
     t.deepEqual([...answers], ['200']);
     t.is((await k.get('ingress web')).status.loadBalancer.ingress[0].ip, '127.0.0.1');
-    const { stdout } = await runTroupe(['edge', '--data', troupe.dataDirectory]);
+    const { stdout } = await runTroupe(['ingress-proxy', '--data', troupe.dataDirectory]);
     t.regex(stdout, /web\.example +\/ +default\/web:80, 2 pods +Ingress\/default\/web/);
-    const { stdout: log } = await runTroupe(['edge', 'log', '--data', troupe.dataDirectory]);
+    const { stdout: log } = await runTroupe(['ingress-proxy', 'log', '--data', troupe.dataDirectory]);
     t.regex(
       log,
       /^127\.0\.0\.1 - - \[[^\]]+\] "GET \/ HTTP\/1\.1" 200 \d+ "" "" \d+ default\.web\.0\.0 10\.\S+:8080 --$/m,

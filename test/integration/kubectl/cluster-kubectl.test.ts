@@ -1,6 +1,6 @@
 /**
  * Some client suites again, against separate processes over NATS and Redis: two hosts, a gateway and an agent.
- * `npm run check:cluster` runs more of them in this way.
+ * `npm run check -- cluster` runs more of them in this way.
  */
 import '../../harness/cluster/in-cluster-setting.js';
 import './kubectl-apply.test.js';

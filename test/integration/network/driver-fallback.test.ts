@@ -1,4 +1,4 @@
-/** The choice between IPVS and nftables on a real kernel. Without IPVS, run it with `npm run check:ipvs -- FILE`. */
+/** The choice between IPVS and nftables on a real kernel. Without IPVS, run it with `npm run check -- ipvs FILE`. */
 import { execFile } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';

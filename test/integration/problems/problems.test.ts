@@ -1,4 +1,4 @@
-/** Who sees which problems, on simulated nodes. `check:problems` covers real containers and the usage history. */
+/** Who sees which problems, on simulated nodes. The `problems` check covers real containers and the usage history. */
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import test from 'ava';

@@ -1,6 +1,6 @@
 /**
- * A real PostgreSQL in a stack keeps every committed row. `npm run check:stack-upgrade` adds stacks that a release has
- * deployed: TROUPE_TEST_RELEASE is its commit, or its built checkout.
+ * A real PostgreSQL in a stack keeps every committed row. `npm run npm run check -- stack-upgrade` adds stacks that a
+ * release has deployed: TROUPE_TEST_RELEASE is its commit, or its built checkout.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -127,6 +127,6 @@ async function survivesUpgrade(t: ExecutionContext, from: string): Promise<void>
 for (const from of new Set([WITHOUT_IMAGE_CLAIMS, release ?? LAST_RELEASE]))
   check(
     `so does one that ${from} deployed, whichever command comes first`,
-    why ?? (release ? undefined : 'run check:stack-upgrade'),
+    why ?? (release ? undefined : 'run npm run check -- stack-upgrade'),
     (t) => survivesUpgrade(t, from),
   );

@@ -1,4 +1,4 @@
-/** Domains of stacks on simulated nodes. `check:acme` has real containers and certificates. */
+/** Domains of stacks on simulated nodes. The `acme` check has real containers and certificates. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';

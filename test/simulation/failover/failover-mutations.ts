@@ -1,6 +1,6 @@
 /**
  * Mutations of the failover fencing rules, in the format of mutations.ts. The failover simulation must detect each, and
- * `npm run check:store` can apply them to real servers.
+ * `npm run check -- store` can apply them to real servers.
  */
 import type { Mutation } from '../mutations.js';
 

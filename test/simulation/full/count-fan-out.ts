@@ -1,6 +1,7 @@
 /**
  * Counts what one write costs in a cluster without faults: the encoded bytes that the bus delivers, including all
- * background traffic, and the batches that the store commits. `npm run check:fan-out` counts the same on real servers.
+ * background traffic, and the batches that the store commits. `npm run check -- fan-out` counts the same on real
+ * servers.
  */
 import { encode } from '../../../bus/codec.js';
 import { cache as limits } from '../../../schemas/limits.js';

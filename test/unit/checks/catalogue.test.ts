@@ -28,12 +28,6 @@ test('the main program of every test directory belongs to a check', (t) => {
   t.deepEqual(others, ['test/checks/runner/main.ts']);
 });
 
-test('each check:NAME script runs the check of that name', (t) => {
-  const { scripts } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  for (const script of Object.keys(scripts).filter((name) => name.startsWith('check:')))
-    t.is(scripts[script], `node cli/bootstrap.cjs check --allow-skips ${named(script.slice('check:'.length)).name}`);
-});
-
 test('npm test and the integration check together run every test file once', (t) => {
   const files = readdirSync(path.join(root, 'test'), { recursive: true, encoding: 'utf8' });
   const all = files.filter((file) => file.endsWith('.test.ts')).map((file) => `test/${file}`);

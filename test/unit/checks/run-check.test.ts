@@ -80,7 +80,7 @@ test('a test that the real ava skips makes a check incomplete', async (t) => {
   const command = ['node_modules/ava/entrypoints/cli.js', 'build/test/checks/applications/addons/addons.test.js'];
   const { outcome, reasons } = await run(t, '', { command, env: { PATH: process.env['PATH'], FORCE_COLOR: '1' } });
   t.is(outcome, 'incomplete');
-  t.regex(reasons.join(), /^\d+ skipped \(npm run check:addons runs it\)$/);
+  t.regex(reasons.join(), /^\d+ skipped \(npm run check -- addons runs it\)$/);
 });
 
 test('a check with an unmet need does not start', async (t) => {

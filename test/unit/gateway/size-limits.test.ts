@@ -1,4 +1,4 @@
-/** The limits and corrections that `npm run check:fields` has led to. Its short form only samples them. */
+/** The limits and corrections that `npm run check -- fields` has led to. Its short form only samples them. */
 import test from 'ava';
 import { checkManagersSize, checkObjectSize } from '../../../actors/resources/object-size.js';
 import { authenticated } from '../../../gateway/access/user.js';

@@ -1,5 +1,5 @@
 /**
- * `npm run check:envtest [-- SUITE…] [--focus REGEX] [--kubernetes]` runs Go suites that were written for envtest under
+ * `npm run check -- envtest [SUITE…] [--focus REGEX] [--kubernetes]` runs Go suites that were written for envtest under
  * `troupe test-cluster`, unchanged. `--kubernetes` runs them on envtest itself, which shows whose fault a failure is.
  */
 import { parseArgs } from 'node:util';

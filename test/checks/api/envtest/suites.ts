@@ -1,4 +1,4 @@
-/** The Go test suites that `check:envtest` runs. go.mod pins their versions. */
+/** The Go test suites that the `envtest` check runs. go.mod pins their versions. */
 export interface Suite {
   readonly package: string;
   /** The Go test that runs the Ginkgo specs. The package's other tests use no cluster. */

@@ -1,5 +1,5 @@
 /**
- * `npm run check:real-clients` installs OpenTofu from conda-forge and Ansible from PyPI, and runs the tests that use
+ * `npm run check -- real-clients` installs OpenTofu from conda-forge and Ansible from PyPI, and runs the tests that use
  * them. Further arguments go to ava.
  */
 import { execFile, spawnSync } from 'node:child_process';

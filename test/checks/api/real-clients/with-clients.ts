@@ -24,7 +24,7 @@ export function withClients(
   options: TroupeOptions,
   body: (t: ExecutionContext, clients: Clients) => Promise<void>,
 ): void {
-  if (!prefix) return test.skip(`${title} (skipped: run npm run check:real-clients)`, () => {});
+  if (!prefix) return test.skip(`${title} (skipped: run npm run check -- real-clients)`, () => {});
   onIsolatedMachine(title, async (t, machine) => {
     const troupe = await machine.start(options);
     const directory = mkdtempSync(path.join(tmpdir(), 'troupe-clients-'));

@@ -1,4 +1,4 @@
-/** Extensions in real containers, deployed from the packed package. `npm run check:sdk` runs this. */
+/** Extensions in real containers, deployed from the packed package. `npm run check -- sdk` runs this. */
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../../node-agent/containers/docker/local-image.js';
@@ -15,7 +15,7 @@ let troupe: TroupeProcess;
 
 function check(title: string, body: (t: ExecutionContext, project: Project) => Promise<void>): void {
   if (installedProject) test.serial(title, (t) => body(t, new Project(t, troupe.kubeconfig)));
-  else test.skip(`${title} (skipped: it takes minutes; run npm run check:sdk)`, () => {});
+  else test.skip(`${title} (skipped: it takes minutes; run npm run check -- sdk)`, () => {});
 }
 
 if (installedProject) {

@@ -1,7 +1,7 @@
 /**
- * `npm run check:sdk`: installs the packed package in an empty project, and runs the SDK's tests with it, first against
- * Troupe and then against kube-apiserver. Before that, `troupe extension test` must find the planted bugs. `bugs`,
- * `troupe` or `kubernetes` as the argument selects one part.
+ * `npm run check -- sdk`: installs the packed package in an empty project, and runs the SDK's tests with it, first
+ * against Troupe and then against kube-apiserver. Before that, `troupe extension test` must find the planted bugs.
+ * `bugs`, `troupe` or `kubernetes` as the argument selects one part.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

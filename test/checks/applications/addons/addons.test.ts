@@ -1,5 +1,5 @@
 /**
- * `check:addons` installs, changes and removes each of `simulatedAddons` from its published archive, with the real
+ * The `addons` check installs, changes and removes each of `simulatedAddons` from its published archive, with the real
  * Helm. The nodes are simulated, so the add-ons' images do not run.
  */
 import { execFileSync } from 'node:child_process';
@@ -18,7 +18,7 @@ import { simulatedAddons } from './simulated-addons.js';
 
 const archives = process.env['TROUPE_ADDON_CHARTS'];
 const check = archives ? test.serial : test.skip;
-const why = archives ? '' : ' (skipped: npm run check:addons runs it)';
+const why = archives ? '' : ' (skipped: npm run check -- addons runs it)';
 const fileOf = ({ name, version }: Addon) => `${name}-${version}.tgz`;
 
 /** By add-on: a value that sets a Deployment's replicas, and an object that depends on the add-on. */

@@ -1,4 +1,4 @@
-/** `npm run check:addons -- DIR` runs the tests with the chart archives in DIR. It downloads nothing. */
+/** `npm run check -- addons DIR` runs the tests with the chart archives in DIR. It downloads nothing. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';

@@ -1,5 +1,5 @@
 /**
- * `npm run check:applications -- 3` runs applications from unmodified manifests on a lab with that many machines: a
+ * `npm run check -- applications 3` runs applications from unmodified manifests on a lab with that many machines: a
  * guestbook, a shop of ten services and a database with three replicas, which all rely on cluster DNS. It also installs
  * Helm charts and, if Go is available, a metrics adapter. `-- 3 redis adapter` selects applications.
  */

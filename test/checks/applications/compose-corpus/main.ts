@@ -1,5 +1,5 @@
 /**
- * `npm run check:compose -- [DIR]` compares the loader with `docker compose config`: on the tests' own projects, on
+ * `npm run check -- compose [DIR]` compares the loader with `docker compose config`: on the tests' own projects, on
  * generated ones, and on every Compose file below DIR. It then converts the files below DIR for a real server.
  * README.md describes the options and the comparison.
  */

@@ -1,7 +1,7 @@
 /**
- * `npm run check:stacks` runs the projects in `cases/` under the real Compose, under Troupe on one machine, and some on
- * a lab of three machines. Each question must get its one expected answer everywhere. `-- queue proxy --on troupe,lab`
- * selects cases and platforms.
+ * `npm run check -- stacks` runs the projects in `cases/` under the real Compose, under Troupe on one machine, and some
+ * on a lab of three machines. Each question must get its one expected answer everywhere.
+ * `-- queue proxy --on troupe,lab` selects cases and platforms.
  */
 import { parseArgs } from 'node:util';
 import { Progress } from '../../../../server/process/progress.js';

@@ -1,4 +1,4 @@
-/** What a case of `check:stacks` provides, and what it may do with a running stack. */
+/** What a case of the `stacks` check provides, and what it may do with a running stack. */
 
 export interface StackProject {
   /** The directory under test/checks/applications/stacks/cases, which is copied before each run. Also the name of the project. */

@@ -1,6 +1,6 @@
 /**
- * Kills, freezes, partitions and restarts real processes under load for about a minute. `npm run check:chaos` does so
- * for half an hour.
+ * Kills, freezes, partitions and restarts real processes under load for about a minute. `npm run check -- chaos` does
+ * so for half an hour.
  */
 import test, { type ExecutionContext } from 'ava';
 import { deadlineFor } from '../../../harness/deadlines.js';

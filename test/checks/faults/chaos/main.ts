@@ -1,8 +1,8 @@
 /**
- * `npm run check:chaos…` injects faults into a cluster of real processes under client load, prints a report, and exits
- * with 1 if the run failed. Arguments: `[SCENARIO] [FAULT…]`. Environment: TROUPE_CHAOS_SEED, TROUPE_CHAOS_MINUTES
- * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
- * kills, 20 restarts, 12 changes of shard counts or 2000 pods).
+ * `npm run check -- chaos…` injects faults into a cluster of real processes under client load, prints a report, and
+ * exits with 1 if the run failed. Arguments: `[SCENARIO] [FAULT…]`. Environment: TROUPE_CHAOS_SEED,
+ * TROUPE_CHAOS_MINUTES (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and
+ * TROUPE_CHAOS_COUNT (100 kills, 20 restarts, 12 changes of shard counts or 2000 pods).
  */
 import { parseAmount, selectParts } from '../../runner/parts.js';
 import { chaosRun } from './chaos-run.js';

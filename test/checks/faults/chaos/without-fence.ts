@@ -1,6 +1,6 @@
 /**
- * `npm run check:chaos-fence` runs hosts that do not notice that they have lost their shards. With fencing there must
- * be no violation; without it, the checks must find one.
+ * `npm run check -- chaos-fence` runs hosts that do not notice that they have lost their shards. With fencing there
+ * must be no violation; without it, the checks must find one.
  */
 import { fileURLToPath } from 'node:url';
 import { setTimeout as pause } from 'node:timers/promises';

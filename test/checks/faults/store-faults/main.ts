@@ -1,5 +1,5 @@
 /**
- * `npm run check:store` (see README.md). It runs itself again in new namespaces, so that everything it starts exits
+ * `npm run check -- store` (see README.md). It runs itself again in new namespaces, so that everything it starts exits
  * with it.
  */
 import { spawn } from 'node:child_process';
@@ -28,7 +28,7 @@ export interface StoreFaultsOptions {
   readonly virtualIp?: true;
 }
 
-const command = new Command('npm run check:store --')
+const command = new Command('npm run check -- store')
   .description('Inject faults into the Redis primary of three machines, and check for lost writes and stale reads')
   .argument('[faults]', 'Number of faults', faultCount, 24)
   .option('--without <text>', 'Apply the failover mutation whose name contains this text; the check must detect it')

@@ -62,7 +62,7 @@ export class StoreMachine {
     if (part === 'voter') return [etcd, '--config-file', this.#file('voter.json')];
     const hook = mutation ? ['--import', path.join(build, 'test/simulation/mutation-hook.js')] : [];
     const main = path.join(build, 'cli/main.js');
-    return [process.execPath, ...hook, main, 'keeper', '--fleet', 'fleet.json', '--data', 'keeper'];
+    return [process.execPath, ...hook, main, 'failover-manager', '--fleet', 'fleet.json', '--data', 'keeper'];
   }
 
   async kill(parts: readonly Component[] = allComponents): Promise<void> {

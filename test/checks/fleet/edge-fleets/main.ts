@@ -1,5 +1,5 @@
 /**
- * `npm run check:edge-fleets -- SCENARIO…` tests workers at a remote site whose uplink is cut, delayed, throttled or
+ * `npm run check -- edge-fleets SCENARIO…` tests workers at a remote site whose uplink is cut, delayed, throttled or
  * lossy. Each file in `scenarios/` exports one scenario, named after the file. Without a name, all scenarios run.
  */
 import { readdirSync } from 'node:fs';

@@ -1,4 +1,6 @@
-/** `npm run check:federation -- PART…` runs a hub and its members with real containers. Without a name, all parts run. */
+/**
+ * `npm run check -- federation PART…` runs a hub and its members with real containers. Without a name, all parts run.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The state that `troupe reset` must restore to what it was before `init` or `join`. check:packages checks a complete
- * Debian system.
+ * The state that `troupe reset` must restore to what it was before `init` or `join`. The `packages` check tests a
+ * complete Debian system.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * `npm run check:life -- 3` tests the lifecycle of a cluster on four lab machines, under writes: `init`, two
+ * `npm run check -- life 3` tests the lifecycle of a cluster on four lab machines, under writes: `init`, two
  * control-plane joins, one join with the command that `init` printed, the steps of lifecycle-steps.ts in that many
  * random orders, and `reset`. After each step, every acknowledged write must exist and all nodes must be ready.
  * With `--upgrades`, each sequence is one upgrade of the fleet, during which no request may fail.
@@ -25,7 +25,7 @@ import { Writer } from './writer.js';
 const READY_MS = 120_000;
 const buildFolder = path.resolve(import.meta.dirname, '../../../..');
 const progress = new Progress();
-const command = new Command('npm run check:life --')
+const command = new Command('npm run check -- life')
   .description('Test failures, upgrades and restores of a cluster on four lab machines, under writes')
   .argument('[orders]', 'Number of random sequences of the steps', Number, 3)
   .option('--seed <number>', 'Seed of the first sequence', Number, 1)

@@ -1,5 +1,5 @@
 /**
- * `npm run check:operations -- SCENARIO…` runs operator procedures against a cluster created by `troupe init` on lab
+ * `npm run check -- operations SCENARIO…` runs operator procedures against a cluster created by `troupe init` on lab
  * machines. Containers are simulated unless the scenario needs real ones. Without a name, all scenarios run.
  */
 import path from 'node:path';

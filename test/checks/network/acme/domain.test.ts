@@ -18,7 +18,7 @@ import { HttpsLoad } from './https-load.js';
 const programs = process.env['TROUPE_ACME_PROGRAMS'];
 const found = findServer('haproxy');
 const missing = (await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
-const why = programs ? missing : 'npm run check:acme builds what it needs';
+const why = programs ? missing : 'npm run check -- acme builds what it needs';
 const check = why ? test.skip : test.serial;
 
 const HOST = 'shop.example';

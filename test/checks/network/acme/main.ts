@@ -1,4 +1,4 @@
-/** `npm run check:acme` builds cert-manager and Pebble, and runs the test that uses them. */
+/** `npm run check -- acme` builds cert-manager and Pebble, and runs the test that uses them. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { findHelm } from '../../../../features/helm/runner/find-helm.js';

@@ -1,4 +1,4 @@
-/** `npm run check:cni` runs clusters with `--network-plugin external`. The arguments select cases. */
+/** `npm run check -- cni` runs clusters with `--network-plugin external`. The arguments select cases. */
 import { Progress } from '../../../../server/process/progress.js';
 import { selectParts } from '../../runner/parts.js';
 import { newestContainerd } from '../../../harness/platforms/newest-containerd.js';

@@ -1,5 +1,5 @@
 /**
- * `npm run check:dial-out` starts a lab of three machines, two of which can only open outbound connections: first
+ * `npm run check -- dial-out` starts a lab of three machines, two of which can only open outbound connections: first
  * behind firewalls that drop inbound connections, then also without a route to each other. Pods on all machines must
  * reach each other.
  */

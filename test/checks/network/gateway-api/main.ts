@@ -1,5 +1,5 @@
 /**
- * `npm run check:gateway` builds the Gateway API conformance suite and its echo server, and runs the suite against a
+ * `npm run check -- gateway` builds the Gateway API conformance suite and its echo server, and runs the suite against a
  * Troupe with its own Docker Engine. `-- HTTPRouteWeight` runs one test. Arguments that start with `-` are passed to
  * the suite.
  */

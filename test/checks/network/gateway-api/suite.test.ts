@@ -1,4 +1,4 @@
-/** Runs the upstream Gateway API conformance suite with real pods: `npm run check:gateway`. */
+/** Runs the upstream Gateway API conformance suite with real pods: `npm run check -- gateway`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -16,7 +16,7 @@ const programs = process.env['TROUPE_GATEWAY_API_PROGRAMS'];
 const found = findServer('haproxy');
 const why = programs
   ? ((await findSkipReason({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined))
-  : 'npm run check:gateway builds what it needs';
+  : 'npm run check -- gateway builds what it needs';
 
 /** The suite's pods refer to several versions of the echo server. */
 const IMAGES = ['v1.5.1', 'v1.6.0-dev.2', 'v1.6.0-dev.3'].map((tag) => `registry.k8s.io/gateway-api/echo-basic:${tag}`);

@@ -1,9 +1,9 @@
 /**
- * `npm run check:network-load` sends 1,000 connections per second through a Service on a lab of three machines, while
- * pods are replaced, agents and their drivers are killed, and a machine is partitioned. Only connections to unreachable
- * pods may fail, and terminating or partitioned pods must soon get no new ones. `-- pods drivers agents both cut-off
- * address` selects scenarios. TROUPE_LOAD_PER_SECOND sets the rate, and TROUPE_LOAD_SECONDS the duration of each
- * scenario.
+ * `npm run check -- network-load` sends 1,000 connections per second through a Service on a lab of three machines,
+ * while pods are replaced, agents and their drivers are killed, and a machine is partitioned. Only connections to
+ * unreachable pods may fail, and terminating or partitioned pods must soon get no new ones.
+ * `-- pods drivers agents both cut-off address` selects scenarios. TROUPE_LOAD_PER_SECOND sets the rate, and
+ * TROUPE_LOAD_SECONDS the duration of each scenario.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import Docker from 'dockerode';

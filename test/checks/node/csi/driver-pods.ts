@@ -15,7 +15,7 @@ import type { TroupeProcess } from '../../../harness/cluster/troupe-process.js';
 
 const why = csiBinariesDirectory
   ? await findSkipReason({ runtime: 'docker' })
-  : 'npm run check:csi builds what it needs';
+  : 'npm run check -- csi builds what it needs';
 
 /** Skips the test, with the reason, unless the programs are built. */
 export const check = (title: string, run: (t: ExecutionContext) => Promise<void>): void =>

@@ -1,5 +1,5 @@
 /**
- * `npm run check:csi` builds the CSI driver from Kubernetes' own tests and the standard sidecars, and runs the tests
+ * `npm run check -- csi` builds the CSI driver from Kubernetes' own tests and the standard sidecars, and runs the tests
  * that use them.
  */
 import { execFileSync } from 'node:child_process';

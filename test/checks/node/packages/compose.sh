@@ -2,7 +2,7 @@
 docker tag "$(docker images -q troupe)" troupe:local
 compose() { docker-compose -f "$folder/compose.yaml" "$@"; }
 folder=$1
-docker run --rm -v "$folder:/data" troupe:local rights --cluster prod --out rights --hosts 3 --gateways 2 --nodes sim:3
+docker run --rm -v "$folder:/data" troupe:local permissions --cluster prod --out rights --hosts 3 --gateways 2 --nodes sim:3
 compose up -d
 docker volume inspect troupe_redis > /dev/null
 # As somebody on the machine, at the port that the first gateway has there.

@@ -1,5 +1,5 @@
 /**
- * `npm run check:packages -- PACKAGE…` tests the output of `npm run package` on a minimal Debian 12 without a network,
+ * `npm run check -- packages PACKAGE…` tests the output of `npm run package` on a minimal Debian 12 without a network,
  * npm or a compiler. Each package must run workloads, its systemd units must start and stop correctly, and `troupe
  * reset` must restore the machine to its state before `troupe init`. `arm64` runs that .deb under emulation, and
  * `dockerfile` builds and runs deploy/compose/Dockerfile.

@@ -3,7 +3,7 @@ systemctl disable --now nats-server redis-server || :
 install -d /etc/troupe && install -d -m 700 /etc/troupe/keys
 cp /usr/lib/troupe/deploy/systemd/etc/* /etc/troupe/
 sed -i 's/10\.0\.0\.1:/127.0.0.1:/' /etc/troupe/troupe.env
-troupe rights --cluster prod --out /etc/troupe/rights --hosts m1 --gateways m1 --nodes m1
+troupe permissions --cluster prod --out /etc/troupe/rights --hosts m1 --gateways m1 --nodes m1
 cp -r /etc/troupe/rights/nats.d /etc/troupe/rights/redis.d /etc/troupe/
 cp -r /etc/troupe/rights/prod/*.m1 /etc/troupe/keys/
 units='troupe-redis troupe-nats troupe-host@m1 troupe-gateway@m1 troupe-node@m1'

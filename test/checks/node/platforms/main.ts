@@ -1,4 +1,4 @@
-/** `npm run check:platforms -- CASE…` runs the main job on imitations of the machines that users have. */
+/** `npm run check -- platforms CASE…` runs the main job on imitations of the machines that users have. */
 import type { Platform } from '../../../harness/platforms/platform.js';
 import { runCases } from '../../../harness/platforms/run-cases.js';
 

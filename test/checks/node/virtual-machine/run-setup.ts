@@ -1,4 +1,4 @@
-/** Runs the steps of a setup on a Debian server in QEMU, as a case of `check:platforms`. */
+/** Runs the steps of a setup on a Debian server in QEMU, as a case of the `platforms` check. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { slowness } from '../../../harness/deadlines.js';

@@ -1,4 +1,4 @@
-/** The ways in which Troupe runs on the Debian server. Each is a case of `check:platforms`. */
+/** The ways in which Troupe runs on the Debian server. Each is a case of the `platforms` check. */
 import * as cgroups from './cgroup-steps.js';
 import * as machine from './machine-steps.js';
 import { fetchKubeconfig, type Setup } from './systemd-step.js';

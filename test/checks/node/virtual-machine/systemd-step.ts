@@ -1,4 +1,4 @@
-/** What the steps of the `virtual-machine` cases of `check:platforms` share. */
+/** What the steps of the `virtual-machine` cases of the `platforms` check share. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Progress } from '../../../../server/process/progress.js';

@@ -17,7 +17,7 @@ import { OpenSearch } from './opensearch.js';
 import { startSecureProxy } from './secure-proxy.js';
 
 const { TROUPE_OPENSEARCH: prefix, TROUPE_OTEL_COLLECTOR: collectorProgram } = process.env;
-const why = prefix ? await findSkipReason({ runtime: 'docker' }) : 'run npm run check:log-sinks';
+const why = prefix ? await findSkipReason({ runtime: 'docker' }) : 'run npm run check -- log-sinks';
 const check = (title: string, run: (t: ExecutionContext) => Promise<void>, reason = why) =>
   reason ? test.serial.skip(`${title} (${reason})`, run) : test.serial(title, run);
 const whyNoCollector = why ?? (collectorProgram ? undefined : 'building the Collector requires Go');

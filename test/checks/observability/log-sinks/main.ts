@@ -1,6 +1,6 @@
 /**
- * `npm run check:log-sinks` installs OpenSearch from conda-forge, builds the OpenTelemetry Collector if Go is present,
- * and runs the tests that use them. Further arguments go to ava.
+ * `npm run check -- log-sinks` installs OpenSearch from conda-forge, builds the OpenTelemetry Collector if Go is
+ * present, and runs the tests that use them. Further arguments go to ava.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

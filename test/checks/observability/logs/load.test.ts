@@ -1,4 +1,6 @@
-/** The log archive under load, with real containers and an agent that is killed. Run it with `npm run check:logs`. */
+/**
+ * The log archive under load, with real containers and an agent that is killed. Run it with `npm run check -- logs`.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, mkdirSync, readdirSync, statSync, writeFileSync, existsSync, rmSync } from 'node:fs';
@@ -23,7 +25,7 @@ import { until } from '../../../harness/deadlines.js';
 
 const pods = Number(process.env['TROUPE_LOG_PODS'] ?? 0);
 const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>
-  pods > 0 ? test.serial(title, body) : test.skip(`${title} (skipped: run npm run check:logs)`, body);
+  pods > 0 ? test.serial(title, body) : test.skip(`${title} (skipped: run npm run check -- logs)`, body);
 
 const LINES_PER_POD = 20;
 /** 25,000 lines of 200 bytes are 5 MB. */

@@ -1,4 +1,4 @@
-/** `npm run check:logs -- [PODS]` runs load.test.ts with that many short-lived pods. Further arguments go to ava. */
+/** `npm run check -- logs [PODS]` runs load.test.ts with that many short-lived pods. Further arguments go to ava. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 

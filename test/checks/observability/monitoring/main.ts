@@ -1,5 +1,5 @@
 /**
- * `npm run check:monitoring -- DIR [--real-time]` monitors a fleet of three machines with Debian's Prometheus, first
+ * `npm run check -- monitoring DIR [--real-time]` monitors a fleet of three machines with Debian's Prometheus, first
  * healthy and then with twelve faults. DIR is a checkout of kube-prometheus, whose rules and dashboards are the judge.
  * With `--real-time`, the alerts must wait out their own durations, which takes 15 minutes longer.
  */
@@ -127,7 +127,7 @@ async function checkLifecycle({ hub, troupe, prometheus }: MonitoredFleet): Prom
 
 async function main(): Promise<void> {
   if (!checkout || (mode && mode !== '--real-time'))
-    throw new Error('usage: npm run check:monitoring -- DIR [--real-time], where DIR is a checkout of kube-prometheus');
+    throw new Error('usage: npm run check -- monitoring DIR [--real-time], where DIR is a checkout of kube-prometheus');
   const mixin = readMixin(checkout);
   await unpackServers(progress);
   const lab = await BareLab.start({

@@ -1,6 +1,6 @@
 /**
- * Runs the CSI driver of Kubernetes' own tests and the standard registrar, as built by `npm run check:csi`. Tests can
- * stop it before or after any call.
+ * Runs the CSI driver of Kubernetes' own tests and the standard registrar, as built by `npm run check -- csi`. Tests
+ * can stop it before or after any call.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * `npm run check:operators -- DIR` checks how Troupe handles the manifests in a directory, such as the CRDs of
+ * `npm run check -- operators DIR` checks how Troupe handles the manifests in a directory, such as the CRDs of
  * operators and rendered charts.
  */
 import { removeTroupe, startTroupe } from '../../../harness/cluster/troupe-process.js';
@@ -11,7 +11,7 @@ const [folder] = process.argv.slice(2);
 if (folder) await main(folder);
 else {
   process.stderr.write(
-    'usage: npm run check:operators -- DIR, where DIR contains CRDs and other manifests as .yaml or .json\n',
+    'usage: npm run check -- operators DIR, where DIR contains CRDs and other manifests as .yaml or .json\n',
   );
   process.exitCode = 2;
 }

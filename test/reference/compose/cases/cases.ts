@@ -1,4 +1,4 @@
-/** The tests' own projects. After a change, run `npm run check:compose -- --record`. */
+/** The tests' own projects. After a change, run `npm run check -- compose --record`. */
 import type { OwnCases } from '../own-case.js';
 import { discovery } from './discovery.js';
 import { keys } from './keys.js';

@@ -25,7 +25,7 @@ test('a repeated flag with another value gives one warning that names the value 
     'up --edge-trusted-proxies 10.0.0.0/8 --edge-trusted-proxies none': '--edge-trusted-proxies none',
     'up --store redis://a --store redis://:secret@b': "--store 'redis://***@b'",
     'settings set --dns node --dns external': '--dns external',
-    'rights --out o --hosts 3 --hosts 5': '--hosts 5',
+    'permissions --out o --hosts 3 --hosts 5': '--hosts 5',
   };
   for (const [line, flag] of Object.entries(inEffect)) {
     const warnings = await warningsOf(line);

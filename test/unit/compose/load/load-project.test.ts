@@ -19,7 +19,7 @@ async function errorOf(own: OwnCase): Promise<string> {
 
 for (const [name, own] of Object.entries(cases))
   test(`the loader agrees with Compose about ${name}`, async (t) => {
-    t.true(answers.has(name), 'run npm run check:compose -- --record');
+    t.true(answers.has(name), 'run npm run check -- compose --record');
     t.deepEqual(differences(await askLoader(optionsOf(own), portsOf(own)), answers.get(name)!), []);
   });
 

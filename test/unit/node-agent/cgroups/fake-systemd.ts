@@ -1,4 +1,6 @@
-/** A cgroup v2 mount and the systemd that owns it, in a temporary directory. `check:platforms` runs the real ones. */
+/**
+ * A cgroup v2 mount and the systemd that owns it, in a temporary directory. The `platforms` check runs the real ones.
+ */
 import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

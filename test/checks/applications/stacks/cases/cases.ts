@@ -1,4 +1,4 @@
-/** The Compose projects of `check:stacks`. The head of each project's file says what it models. */
+/** The Compose projects of the `stacks` check. The head of each project's file says what it models. */
 import type { StackCase } from '../stack-case.js';
 import { development, monorepo, uploads } from './file-cases.js';
 import { proxy, queue, sharedNetwork } from './network-cases.js';

@@ -1,6 +1,6 @@
 /**
- * A cluster installed as another version's documentation describes: with the NATS and Redis users that its `troupe
- * rights` creates, and the commands of its systemd units.
+ * A cluster installed as another version's documentation describes: with the NATS and Redis users that its
+ * `troupe permissions` creates, and the commands of its systemd units.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ export class OlderInstallation {
     this.program = unitEntryPointIn(root);
     const nodes = Array.from({ length: agents }, (_, i) => `agent-${i + 1}:${nodesPerAgent}`).join(',');
     const members = ['--hosts', String(hosts), '--gateways', String(gateways), '--nodes', nodes];
-    const line = [this.program, 'rights', '--cluster', cluster, '--out', folder, ...members];
+    const line = [this.program, 'permissions', '--cluster', cluster, '--out', folder, ...members];
     execFileSync(process.execPath, line, { stdio: 'pipe' });
   }
 

@@ -1,4 +1,4 @@
-/** kill -9 of hosts under load: `npm run check:chaos-kills`. */
+/** kill -9 of hosts under load: `npm run check -- chaos-kills`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { faultNamed } from '../faults/faults.js';
 import { percentile } from '../report/figures.js';

@@ -1,6 +1,6 @@
 /**
  * Redis restarts without its latest writes. Exactly those must be lost, and watches that saw them must get an error.
- * `npm run check:chaos-lost-tail`.
+ * `npm run check -- chaos-lost-tail`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { succeeded } from '../../../../harness/cluster/api-client.js';

@@ -1,6 +1,6 @@
 /**
  * NATS and Redis are each down for 30 s. Running pods must not be affected, and everything must resume by itself. `npm
- * run check:chaos-away`.
+ * run check -- chaos-away`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Injects random faults one after another for TROUPE_CHAOS_MINUTES (default 30): `npm run check:chaos`. */
+/** Injects random faults one after another for TROUPE_CHAOS_MINUTES (default 30): `npm run check -- chaos`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import { faultNamed, pickFault } from '../faults/faults.js';

@@ -1,6 +1,6 @@
 /**
  * Changes shard counts under load while hosts are killed, and scales Deployments in several namespaces meanwhile: `npm
- * run check:chaos-reshard`.
+ * run check -- chaos-reshard`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { succeeded } from '../../../../harness/cluster/api-client.js';

@@ -1,6 +1,6 @@
 /**
  * Two of three hosts are killed, then three more started, while a Deployment grows to 2,000 pods: `npm run
- * check:chaos-rollout`.
+ * check -- chaos-rollout`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { succeeded } from '../../../../harness/cluster/api-client.js';

@@ -1,4 +1,4 @@
-/** Restarts hosts, gateways and NATS gracefully under load. No request may fail. `npm run check:chaos-rolls`. */
+/** Restarts hosts, gateways and NATS gracefully under load. No request may fail. `npm run check -- chaos-rolls`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RunScene } from '../chaos-run.js';
 import type { ApiClient } from '../../../../harness/cluster/api-client.js';

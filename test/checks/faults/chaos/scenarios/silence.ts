@@ -1,4 +1,4 @@
-/** Partitions four of twelve agents temporarily. Only their nodes may be tainted. `npm run check:chaos-silence`. */
+/** Partitions four of twelve agents temporarily. Only their nodes may be tainted. `npm run check -- chaos-silence`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { succeeded } from '../../../../harness/cluster/api-client.js';
 import type { RunScene } from '../chaos-run.js';

@@ -1,4 +1,6 @@
-/** Moves types between two Redis servers under load, while something is killed: `npm run check:chaos-store-moves`. */
+/**
+ * Moves types between two Redis servers under load, while something is killed: `npm run check -- chaos-store-moves`.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
  * Upgrades a cluster from a released version, rolls it back, upgrades it again and finishes, under load. No request may
- * fail. `npm run check:chaos-upgrade`.
+ * fail. `npm run check -- chaos-upgrade`.
  */
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -6,7 +6,7 @@ test('an unknown subcommand of troupe ingress-proxy is reported by name', async 
   const program = new Command('troupe').exitOverride().configureOutput({ writeErr: () => {} });
   addIngressProxy(program);
   for (const command of program.commands) command.exitOverride().configureOutput({ writeErr: () => {} });
-  await t.throwsAsync(program.parseAsync(['edge', 'bla'], { from: 'user' }), {
-    message: "error: unknown command 'bla' (edge has show, log, trace)",
+  await t.throwsAsync(program.parseAsync(['ingress-proxy', 'bla'], { from: 'user' }), {
+    message: "error: unknown command 'bla' (ingress-proxy has show, log, trace)",
   });
 });
