@@ -2,6 +2,7 @@
  * Deletes unused images that this agent pulled when the image filesystem fills up. The engine refuses to delete an
  * image that a container uses.
  */
+import { formatBytes } from '../../schemas/text/format-bytes.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -135,18 +136,10 @@ function storedNameOf(reference: string): string {
 
 /** The kubelet's message. */
 function notEnough(disk: Observed, freedBytes: number): string {
-  const used = `${usedPercent(disk)}% of ${sizeText(disk.capacity)} used`;
+  const used = `${usedPercent(disk)}% of ${formatBytes(disk.capacity)} used`;
   return [
     `Insufficient free disk space on the node's image filesystem (${used}).`,
     `Failed to free sufficient space by deleting unused images (freed ${Math.max(0, freedBytes)} bytes).`,
     'Investigate disk usage, as it could be used by active images, logs, volumes, or other data.',
   ].join(' ');
-}
-
-const UNITS = ['KiB', 'MiB', 'GiB', 'TiB'];
-
-function sizeText(bytes: number): string {
-  if (bytes < 1_024) return `${bytes} B`;
-  const power = Math.min(UNITS.length, Math.floor(Math.log2(bytes) / 10));
-  return `${(bytes / 1_024 ** power).toFixed(1)} ${UNITS[power - 1]}`;
 }

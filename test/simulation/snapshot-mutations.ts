@@ -20,7 +20,7 @@ export const snapshotMutations: readonly TestedMutation[] = [
   {
     ...COPY,
     name: 'volume snapshot: changed files are not copied again',
-    find: ' || $stamps{$inode} ne $stamp',
+    find: ' || stamp_at_measure() ne $stamp',
     replace: '',
   },
   { ...LOCAL_COPY, name: 'volume snapshot: the space is not checked', find: 'await space.require', replace: 'void ' },

@@ -1,19 +1,13 @@
 /** Defines `troupe addon`. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import { parseDurationMs } from '../../../schemas/go/duration.js';
+import { type Command, Option } from 'commander';
+import { durationParser } from '../../flags/duration-flag.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
-function parseTimeout(text: string): number {
-  const ms = parseDurationMs(text) ?? 0;
-  if (ms <= 0) throw new InvalidArgumentError('Use a duration such as 90s or 10m.');
-  return ms;
-}
-
 /** Longer than Helm's own 5 minutes, so that Helm's error is shown. */
 export const timeoutOption = () =>
-  new Option('--timeout <duration>', 'How long to wait').argParser(parseTimeout).default(600_000, '10m');
+  new Option('--timeout <duration>', 'How long to wait').argParser(durationParser()).default(600_000, '10m');
 
 export function addAddon(program: Command): void {
   const addon = program

@@ -1,5 +1,6 @@
 /** Defines `troupe upgrade workers`, which upgrades workers in stages from a control-plane node. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { secondsParser } from '../../flags/duration-flag.js';
 import { isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { integerUpTo } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
@@ -33,8 +34,8 @@ export function addRollout(upgrade: Command, withAdminFlags: (command: Command) 
     .option('--max-unavailable <count>', 'Workers that download or restart at once', integerUpTo(UNAVAILABLE_MAX), 1)
     .option(
       '--timeout <seconds>',
-      'Time for the new version to register before a worker rolls back',
-      integerUpTo(TIMEOUT_SECONDS_MAX),
+      'Time for the new version to register before a worker rolls back, e.g. 90 or 5m',
+      secondsParser(TIMEOUT_SECONDS_MAX),
       TIMEOUT_SECONDS,
     )
     .option('--allow-downgrade', 'Also change workers that run a later version', false)

@@ -1,11 +1,9 @@
 /** `logs`: prints the logs of one pod, of one pod of a workload, or of all pods that match a selector. */
 import { pipeline } from 'node:stream/promises';
-import { parseDuration } from '../../../schemas/cel/values/time.js';
+import { parseDurationFlag } from '../../flags/duration-flag.js';
 import { chooseContainer, choosePod, podsOf } from './pod-choice.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';
-
-const second = 1_000_000_000n;
 
 export interface LogsOptions {
   readonly container?: string;
@@ -42,8 +40,7 @@ async function print(session: Session, pod: ApiObject, options: LogsOptions): Pr
 
 /** Parses seconds (`90`) or a kubectl duration (`10m`), rounded up to whole seconds. */
 function wholeSeconds(text: string): string {
-  const nanos = /^\d+$/.test(text) ? BigInt(text) * second : parseDuration(text)?.nanos;
-  if (nanos === undefined || nanos < 0n)
-    throw new Error(`error: --since must be a duration such as 30s or 5m, not "${text}"`);
-  return String((nanos + second - 1n) / second);
+  const ms = parseDurationFlag(text, { minMs: 0, acceptsSeconds: true });
+  if (ms === undefined) throw new Error(`error: --since must be a duration such as 30s or 5m, not "${text}"`);
+  return String(Math.ceil(ms / 1_000));
 }

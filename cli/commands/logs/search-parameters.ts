@@ -1,7 +1,7 @@
 /** Translates the flags of `troupe logs` into the parameters of `/troupe/v1/logs`. Pure. */
+import { parseDurationFlag } from '../../flags/duration-flag.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { parseRfc3339 } from '../../../schemas/go/time.js';
-import { parseLongDurationMs } from '../../../schemas/logs/long-duration.js';
 import { searchLimits } from '../../../schemas/logs/log-search.js';
 
 export interface LogsOptions extends ConnectOptions {
@@ -86,8 +86,8 @@ export function lineParameters(options: LogsOptions, nowMs: number): Parameters 
 }
 
 function durationMsOf(flag: string, text: string): number {
-  const ms = parseLongDurationMs(text);
-  if (ms !== undefined && ms > 0) return ms;
+  const ms = parseDurationFlag(text);
+  if (ms !== undefined) return ms;
   const orTime = flag === '--timeout' ? '' : ', or a time such as 2026-01-02T15:04:05Z';
   throw new Error(`${flag} ${JSON.stringify(text)} is invalid: use a duration such as 30s, 2h or 3d${orTime}`);
 }

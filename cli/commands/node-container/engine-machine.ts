@@ -29,6 +29,7 @@ import { findEngineProblem } from '../../../server/node/runtimes/docker-engine.j
 /** Node cannot change its mount namespace. The arguments are a process in the engine's namespace, and an operation. */
 export const MOUNTING = String.raw`
 use strict;
+use warnings;
 my ($pid, $operation, $source, $target) = @ARGV;
 my ($cwd, $none) = (-100, '');
 my ($bind, $recursive, $private, $shared, $detach) = (0x1000, 0x4000, 0x40000, 0x100000, 2);

@@ -1,7 +1,7 @@
 /** Defines `troupe restore`. */
 import { type Command, Option } from 'commander';
+import { durationParser } from '../../flags/duration-flag.js';
 import { examples } from '../../../server/process/command-line.js';
-import { durationMs } from '../../../server/process/durations.js';
 import { withCredentialFlags } from '../backup/backup-command.js';
 import { atOption, snapshotOption } from '../backup/claim-commands.js';
 import { withSetupFlags, withVirtualIpFlags } from '../fleet/fleet-commands.js';
@@ -38,7 +38,7 @@ export function addRestore(program: Command): void {
         '--wait-for-workers <duration>',
         'How long workers get to reconnect before their volumes are restored on this machine',
       )
-        .argParser(durationMs)
+        .argParser(durationParser({ minMs: 0 }))
         .default(300_000, '5m')
         .conflicts('skipWorkerVolumes'),
     )

@@ -1,4 +1,5 @@
 /** Formats site reports for `troupe sites`. Pure. */
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { SiteNodeReport, SiteReport } from '../../../schemas/sites/site-report.js';
 import { ageText } from '../../output/age-text.js';
@@ -48,7 +49,7 @@ function cellsOf(nodes: readonly SiteNodeReport[], nowMs: number): string[] {
   const traffic = nodes.flatMap((node) => node.traffic ?? []);
   const missing = nodes.length === 0 ? NONE : UNKNOWN;
   const total = (field: 'sentBytes' | 'receivedBytes') =>
-    traffic.length === 0 ? missing : bytesText(traffic.reduce((sum, counts) => sum + counts[field], 0));
+    traffic.length === 0 ? missing : formatBytes(traffic.reduce((sum, counts) => sum + counts[field], 0));
   const versions = new Set(nodes.map(({ version }) => versionText(version)));
   return [
     `${nodes.filter(({ ready }) => ready).length}/${nodes.length}`,
@@ -78,9 +79,4 @@ function pendingText(nodes: readonly SiteNodeReport[]): string {
     ...(unknown > 0 ? [`feeds of ${count(unknown, 'node')} unknown`] : []),
   ];
   return parts.join(', ') || NONE;
-}
-
-function bytesText(bytes: number): string {
-  const [unit, size] = bytes >= 1e9 ? ['GB', 1e9] : bytes >= 1e6 ? ['MB', 1e6] : ['kB', 1e3];
-  return `${(bytes / size).toFixed(1)} ${unit}`;
 }

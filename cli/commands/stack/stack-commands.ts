@@ -1,6 +1,6 @@
 /** Defines `troupe stack`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { parseDurationMs } from '../../../schemas/go/duration.js';
+import { durationParser } from '../../flags/duration-flag.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
@@ -8,11 +8,7 @@ import { parseJsonFormat } from '../../flags/shared-flags.js';
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 /** Compose takes seconds, and kubectl a duration. */
-function parseMs(text: string): number {
-  const ms = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
-  if (!ms) throw new InvalidArgumentError('Must be a positive number of seconds, or a duration such as 5m.');
-  return ms;
-}
+const parseMs = durationParser({ acceptsSeconds: true });
 
 function parseCount(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('Must be a non-negative integer.');

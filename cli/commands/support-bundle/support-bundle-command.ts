@@ -1,16 +1,12 @@
 /** Defines `troupe support-bundle`. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, Option } from 'commander';
+import { secondsParser } from '../../flags/duration-flag.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withKubeconfig } from '../../flags/cluster-flags.js';
 
 const TIMEOUT_SECONDS = 60;
 const TIMEOUT_SECONDS_MAX = 3_600;
-
-function parseSeconds(text: string): number {
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= TIMEOUT_SECONDS_MAX) return Number(text);
-  throw new InvalidArgumentError(`Use a number of seconds from 1 to ${TIMEOUT_SECONDS_MAX}.`);
-}
 
 export function addSupportBundle(program: Command): void {
   withKubeconfig(
@@ -25,7 +21,12 @@ export function addSupportBundle(program: Command): void {
       parseDirectory,
     )
     .addOption(new Option('--fleet <file>', "Path to this machine's fleet file").conflicts('data'))
-    .option('--timeout <seconds>', 'Leave out what has not been collected by then', parseSeconds, TIMEOUT_SECONDS)
+    .option(
+      '--timeout <seconds>',
+      'Leave out what has not been collected by then, e.g. 90 or 5m',
+      secondsParser(TIMEOUT_SECONDS_MAX),
+      TIMEOUT_SECONDS,
+    )
     .addHelpText('after', examples('support-bundle', ['', '--data /var/lib/troupe /tmp/report.tar.gz']))
     .action(async (file, options) => (await import('./main.js')).writeSupportBundle(file, options));
 }

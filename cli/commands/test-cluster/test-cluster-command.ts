@@ -1,6 +1,6 @@
 /** Defines `troupe test-cluster`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { parseDurationMs } from '../../../schemas/go/duration.js';
+import { durationParser } from '../../flags/duration-flag.js';
 import { collectValues, withAdmissionFlags, withBundlesFlag } from '../../../server/flags/access-flags.js';
 import { hostsOption } from '../../../server/flags/hosts-flag.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
@@ -14,12 +14,6 @@ function parseNodes(text: string): number {
   if (!/^\d+$/.test(text) || Number(text) > NODES_MAX)
     throw new InvalidArgumentError(`Must be an integer from 0 to ${NODES_MAX}.`);
   return Number(text);
-}
-
-function parseLag(text: string): number {
-  const ms = parseDurationMs(text) ?? 0;
-  if (ms < 1 || ms > LAG_MS_MAX) throw new InvalidArgumentError('Must be a duration from 1ms to 1m.');
-  return ms;
 }
 
 const controllersHelp = 'With none, only the API server runs, as in envtest: no controllers, no scheduler and no nodes';
@@ -44,7 +38,11 @@ export function addTestCluster(program: Command): Command {
       (text, before: readonly string[] | undefined) => collectValues(parseDirectory(text), before),
     )
     .option('--log-file <file>', "Append the cluster's log to this file", parseDirectory)
-    .option('--watch-lag <duration>', 'Delay the events of every watch, so that caches are stale, e.g. 500ms', parseLag)
+    .option(
+      '--watch-lag <duration>',
+      'Delay the events of every watch, so that caches are stale, e.g. 500ms',
+      durationParser({ maxMs: LAG_MS_MAX }),
+    )
     // For `startCluster()` and `troupe chaos operator`.
     .addOption(new Option('--until-stdin-closes').hideHelp())
     .addOption(new Option('--skip-probe-delays').hideHelp());

@@ -1,8 +1,8 @@
 /** `troupe top`. */
+import { parseDurationFlag } from '../../flags/duration-flag.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { parseLongDurationMs } from '../../../schemas/logs/long-duration.js';
 import { type SelectorInput, selectorText } from '../../../schemas/meta/label-selector.js';
 import type { UsageHistoryList } from '../../../schemas/monitoring/usage-history.js';
 import { explainOldServer } from '../../output/old-server.js';
@@ -66,9 +66,8 @@ async function runsInMembers(client: ClusterClient, name: string): Promise<boole
 }
 
 function secondsOf(text: string): number {
-  const ms = parseLongDurationMs(text);
-  if (ms === undefined || !(ms >= 1_000) || ms > Number.MAX_SAFE_INTEGER)
-    throw new Error(`--since ${text} is not a duration such as 30m, 2h or 7d`);
+  const ms = parseDurationFlag(text, { minMs: 1_000 });
+  if (ms === undefined) throw new Error(`--since ${text} is not a duration such as 30m, 2h or 7d`);
   return Math.ceil(ms / 1_000);
 }
 

@@ -1,4 +1,5 @@
 /** Formats usage history as a table with small charts. Pure. */
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { humanDuration } from '../../../schemas/meta/human-duration.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type {
@@ -27,12 +28,7 @@ const CPU_SCALE_MIN = 0.01;
 
 const cores = (value: number): string => `${Math.round(value * 1_000)}m`;
 
-function bytes(value: number | undefined): string {
-  if (value === undefined) return '-';
-  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
-  const scaled = value / 1_024 ** power;
-  return `${scaled < 10 && power > 0 ? scaled.toFixed(1) : Math.round(scaled)}${['', 'Ki', 'Mi', 'Gi', 'Ti'][power]}`;
-}
+const bytes = (value: number | undefined): string => (value === undefined ? '-' : formatBytes(value));
 
 const countOf = (restarts: readonly Restart[]): number => restarts.reduce((sum, { count }) => sum + count, 0);
 

@@ -1,4 +1,5 @@
 /** Suggests a fix for an unknown key. */
+import { editDistance } from '../../../schemas/nearest-word.js';
 
 /** Returns the end of the message, or '' if there is nothing to suggest. `path` is the unknown key's full path. */
 export function suggestKey(key: string, known: readonly string[], path: string): string {
@@ -9,15 +10,4 @@ export function suggestKey(key: string, known: readonly string[], path: string):
     .sort((a, b) => a.distance - b.distance)[0];
   if (nearest && nearest.distance <= limit) return `: did you mean "${nearest.name}"?`;
   return path === key ? ': services belong below "services", and your own keys must start with "x-"' : '';
-}
-
-function editDistance(from: string, to: string): number {
-  let row = Array.from({ length: to.length + 1 }, (_, index) => index);
-  for (let i = 0; i < from.length; i++) {
-    const next = [i + 1];
-    for (let j = 0; j < to.length; j++)
-      next.push(Math.min(next[j]! + 1, row[j + 1]! + 1, row[j]! + (from[i] === to[j] ? 0 : 1)));
-    row = next;
-  }
-  return row[to.length]!;
 }

@@ -1,8 +1,10 @@
 /** What `compose/` uses of Node.js's modules. The bundler fails if it imports anything else. */
-import { sha256Hex } from '../../../schemas/encoding/sha256.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 
+/** The browser's own SHA-256 is asynchronous. */
 export function createHash(_algorithm: 'sha256'): { update(input: string): { digest(encoding: 'hex'): string } } {
-  return { update: (input) => ({ digest: () => sha256Hex(input) }) };
+  return { update: (input) => ({ digest: () => bytesToHex(sha256(utf8ToBytes(input))) }) };
 }
 
 export async function setTimeout(ms: number, _value?: undefined, options?: { signal: AbortSignal }): Promise<void> {

@@ -1,10 +1,9 @@
 /** Lists and deletes the objects below a path of the target, with requests that have AWS Signature Version 4. */
-import { createHash, createHmac } from 'node:crypto';
 import { once } from 'node:events';
-import http, { type IncomingMessage } from 'node:http';
+import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import aws4 from 'aws4';
 import { routeHttp } from '../../../bus/dial/dial.js';
 import { endpointOf } from '../../../bus/dial/proxy.js';
-import { SystemClock } from '../../../runtime/process/clock.js';
 import { processProxy } from '../../../runtime/process/process-proxy.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
 import { CA_CERTIFICATE, locationOf } from './target.js';
@@ -69,40 +68,14 @@ export function s3Files(access: RepositoryAccess, signal: AbortSignal) {
   };
 }
 
-/** Returns the headers of a request without a body. Its query must be sorted. */
+/** Returns the headers of a request without a body. */
 function sign(
   method: string,
   url: URL,
   region: string,
   credentials: RepositoryAccess['credentials'],
-): Record<string, string> {
-  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = credentials;
-  const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
-  const time = new Date(new SystemClock().now()).toISOString().replace(/[-:]|\.\d+/g, '');
-  const headers = {
-    host: url.host,
-    'x-amz-content-sha256': hash(''),
-    'x-amz-date': time,
-    ...(token && { 'x-amz-security-token': token }),
-  };
-  const signed = Object.keys(headers).join(';');
-  const request = [
-    method,
-    url.pathname,
-    url.search.slice(1),
-    ...Object.entries(headers).map((pair) => pair.join(':')),
-    '',
-    signed,
-    hash(''),
-  ];
-  const scope = [time.slice(0, 8), region, 's3', 'aws4_request'];
-  const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash(request.join('\n'))].join('\n');
-  const signature = [...scope, text].reduce<Buffer>(
-    (key, part) => createHmac('sha256', key).update(part).digest(),
-    Buffer.from(`AWS4${secret}`),
-  );
-  return {
-    ...headers,
-    authorization: `AWS4-HMAC-SHA256 Credential=${id}/${scope.join('/')}, SignedHeaders=${signed}, Signature=${signature.toString('hex')}`,
-  };
+): OutgoingHttpHeaders | undefined {
+  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN } = credentials;
+  const request = { service: 's3', region, method, host: url.host, path: url.pathname + url.search };
+  return aws4.sign(request, { accessKeyId, secretAccessKey, sessionToken: AWS_SESSION_TOKEN }).headers;
 }

@@ -6,6 +6,7 @@
 #   thaw     Answers `thawed` if the cgroups were still frozen, and otherwise `interrupted`.
 # After the deadline, the answer to both is `expired`.
 use strict;
+use warnings;
 
 use constant POLL_SECONDS => 0.002;
 
@@ -15,7 +16,7 @@ my ($control, $frozen, $thawed) = $is_v2 ? ('cgroup.freeze', 1, 0) : ('freezer.s
 $0 = "troupe-freezer @cgroups";
 $| = 1;
 
-sub read_file { open(my $file, '<', $_[0]) or return ''; local $/; <$file> }
+sub read_file { open(my $file, '<', $_[0]) or return ''; local $/; <$file> // '' }
 sub write_file { open(my $file, '+<', $_[0]) or return; syswrite $file, $_[1] }
 sub uptime { (split ' ', read_file('/proc/uptime'))[0] }
 sub is_frozen { read_file($is_v2 ? "$_[0]/cgroup.events" : "$_[0]/$control") =~ /^(frozen 1|FROZEN)$/m }

@@ -2,6 +2,7 @@
 # the address. Prints nothing if the address is unused. The arguments are the network interface, the IPv4 address, and
 # any hardware addresses to ignore.
 use strict;
+use warnings;
 use Socket;
 
 # linux/sockios.h, if_packet.h, if_ether.h and if_arp.h

@@ -6,6 +6,7 @@
 #                          unanswered for a second, or that are waiting for their last ACK.
 # Frontends and endpoints are written as ADDRESS:PORT. Port 0 stands for all ports.
 use strict;
+use warnings;
 use Socket;
 
 # linux/netlink.h and linux/socket.h
@@ -38,8 +39,8 @@ while (<STDIN>) {
   else { $endpoints_of{$frontend} = { map { $_ => 1 } @endpoints } }
 }
 
-open(my $sysctl, '<', '/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent');
-my $syn_timeout_seconds = <$sysctl> // 120;
+my $has_sysctl = open(my $sysctl, '<', '/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent');
+my $syn_timeout_seconds = $has_sysctl && <$sysctl> || 120;
 
 socket(my $netlink, AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER) or die "socket: $!";
 
@@ -81,14 +82,17 @@ sub send_request {
   return send($netlink, $header . pack('C C n', AF_INET, 0, 0) . $body, 0, pack('S S L L', AF_NETLINK, 0, 0, 0));
 }
 
+# An ICMP flow has no ports.
+sub port_of { return defined $_[0] ? unpack('n', $_[0]) : '' }
+
 # Returns the protocol, and the source and destination as ADDRESS:PORT.
 sub parse_tuple {
   my $tuple = parse_attributes(shift);
   my ($ip, $proto) = map { parse_attributes($tuple->{$_}) } CTA_TUPLE_IP, CTA_TUPLE_PROTO;
   return {
     protocol => scalar unpack('C', $proto->{ +CTA_PROTO_NUM }),
-    source => inet_ntoa($ip->{ +CTA_IP_V4_SRC }) . ':' . unpack('n', $proto->{ +CTA_PROTO_SRC_PORT }),
-    destination => inet_ntoa($ip->{ +CTA_IP_V4_DST }) . ':' . unpack('n', $proto->{ +CTA_PROTO_DST_PORT }),
+    source => inet_ntoa($ip->{ +CTA_IP_V4_SRC }) . ':' . port_of($proto->{ +CTA_PROTO_SRC_PORT }),
+    destination => inet_ntoa($ip->{ +CTA_IP_V4_DST }) . ':' . port_of($proto->{ +CTA_PROTO_DST_PORT }),
   };
 }
 

@@ -8,6 +8,7 @@
 # Each reply is a line: the kernel's errno (0 on success), `late` if less than a second remains, or `untold REASON` if
 # the address was added but the ARP failed.
 use strict;
+use warnings;
 use Socket;
 
 # linux/netlink.h, rtnetlink.h and if_addr.h

@@ -4,6 +4,7 @@
 # An input line is a number of seconds, followed by connections to try at once: "tcp,ADDRESS,PORT", or
 # "udp,ADDRESS,PORT,HEX" with a datagram that must be answered. The output line has an errno for each: 0 for success.
 use strict;
+use warnings;
 use Socket;
 
 # asm-generic/errno.h and fcntl.h

@@ -1,6 +1,6 @@
 /** Defines `troupe chaos operator`. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import { parseDurationMs } from '../../../../schemas/go/duration.js';
+import { type Command, Option } from 'commander';
+import { durationParser } from '../../../flags/duration-flag.js';
 import { collectValues } from '../../../../server/flags/access-flags.js';
 import { integerUpTo, parseDirectory } from '../../../../server/flags/shared-flags.js';
 import { examples } from '../../../../server/process/command-line.js';
@@ -10,12 +10,6 @@ import { parseJsonFormat } from '../../../flags/shared-flags.js';
 const JOBS_MAX = 64;
 const EXIT_CODES =
   '\nExits with code 0 if no fault had a lasting effect, 1 for a finding, 2 if it could not test,\nand 3 if --budget has left cases out.\n';
-
-function parseBudget(text: string): number {
-  const ms = parseDurationMs(text) ?? 0;
-  if (ms < 1) throw new InvalidArgumentError('Must be a duration, such as 10m.');
-  return ms;
-}
 
 const collect = (text: string, before: readonly string[] | undefined) => collectValues(parseDirectory(text), before);
 
@@ -37,7 +31,7 @@ export function addOperatorTest(chaos: Command): void {
     .option('--sample <file>', 'Instead of a scenario: a resource to create and delete', parseDirectory)
     .option('--case <id>', "Run only this case, and print its steps and the operator's log; repeatable", collect)
     .option('--jobs <count>', "Cases to run at once. Turn off the operator's ports first", integerUpTo(JOBS_MAX), 1)
-    .option('--budget <duration>', 'Start no further case after this time', parseBudget)
+    .option('--budget <duration>', 'Start no further case after this time', durationParser())
     .option(
       '--cluster-program <file>',
       'Get each cluster from this program: it prints the path of a kubeconfig, and removes the cluster when its input closes',

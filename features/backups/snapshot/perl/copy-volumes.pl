@@ -20,6 +20,7 @@
 # A host path's argument has several lines: NAME, the machine's root directory, the path, and directories to leave out.
 #
 # Each access names one entry of the working directory and follows no symlink, so nothing outside a volume is read.
+no warnings qw(newline recursion);    # A name may end in a line feed, and DEPTH_MAX bounds the recursion.
 use Errno qw(ENOENT ENOTDIR ELOOP EINVAL ENXIO ENODATA EOPNOTSUPP);
 use Fcntl qw(:DEFAULT :mode O_DIRECTORY O_NOFOLLOW);
 
@@ -48,9 +49,14 @@ my ($name, $inode, $mode, $uid, $gid, $blocks, $stamp, $mtime, $major, $minor, $
 # In a host path: the directories to leave out, and while the top entry is the current one, the name of its copy.
 my (%excluded, $alias);
 
-sub fail { die "failed to $_[0] \"" . ($name =~ s/[^ -~]/?/gr) . "\": $!\n" }
+sub fail { die "failed to $_[0] \"" . (($name // '') =~ s/[^ -~]/?/gr) . "\": $!\n" }
 sub fail_unless_gone { grep { $! == $_ } ENOENT, ENOTDIR, ELOOP or fail('read'); return }
-sub boot_time { open(my $file, '<', '/proc/uptime') or die "failed to read the uptime: $!\n"; time - <$file> }
+
+sub boot_time {
+  open(my $file, '<', '/proc/uptime') or die "failed to read the uptime: $!\n";
+  my ($uptime) = split ' ', <$file>;
+  time - $uptime;
+}
 
 # Calls $enter for each entry, with a directory's entries after it, followed by a call of $leave.
 sub visit {
@@ -128,7 +134,7 @@ sub open_file {
 sub copy_content {
   my ($from, $size, $target) = ($_[0], -s $_[0] || 0, "$contents/$inode");
   # Overwriting the earlier copy is faster, but would leave its data in the holes.
-  unlink $target if $copied{$inode} && sysseek($from, 0, SEEK_HOLE) < $size;
+  unlink $target if $copied{$inode} && (sysseek($from, 0, SEEK_HOLE) // 0) < $size;
   sysopen(my $to, $target, O_WRONLY | O_CREAT, 0600) or fail('copy');
   truncate $to, $size or fail('copy');
   return if ioctl $to, FICLONE, fileno $from;
@@ -176,6 +182,8 @@ sub flush {
 # A clock that is set back and forth could give out a timestamp of whole seconds again.
 sub has_precise_stamp { unpack '@8 L', $stamp }
 
+sub stamp_at_measure { $stamps{$inode} // '' }
+
 # Returns `stored`, `lookalike` or `changed`.
 sub compare_with_known {
   my $before = $known[$volume_index] && $known[$volume_index]{$path} or return 'changed';
@@ -197,7 +205,7 @@ sub read_known {
 sub write_listed {
   my ($list) = @_;
   # restic changes modification times that it cannot represent.
-  my $is_proven = $stamps{$inode} eq $stamp && has_precise_stamp() && unpack('Q', $mtime) < 2**32;
+  my $is_proven = stamp_at_measure() eq $stamp && has_precise_stamp() && unpack('Q', $mtime) < 2**32;
   print $list pack 'N/a', pack 'N/a a*', $path, $size . $mtime . ($is_proven ? $inode . $stamp : '');
 }
 
@@ -238,7 +246,7 @@ sub capture_content {
   if ($state eq 'stored') {
     $stored_counts[$volume_index]++;
   } elsif (!$is_captured{$inode}) {
-    copy_content(open_file() // return) if !$copied{$inode} || $stamps{$inode} ne $stamp;
+    copy_content(open_file() // return) if !$copied{$inode} || stamp_at_measure() ne $stamp;
     $is_captured{$inode} = 1;
   }
   write_listed($listed) if $listed;

@@ -1,5 +1,6 @@
 # Precedes the other scripts.
 use strict;
+use warnings;
 
 # Returns whether the call succeeded. Strings are passed as pointers to copies, so this is not for calls with output.
 sub call { my ($name, @arguments) = @_; syscall($SYS{$name}, @arguments) >= 0 }

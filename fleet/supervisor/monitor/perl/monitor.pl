@@ -2,6 +2,7 @@
 # necessary. Then it executes its own arguments, which start `troupe run` again. monitor-plan.ts describes its input,
 # monitor-link.ts the agent's signals, and agent-exit.ts its result.
 use strict;
+BEGIN { $^W = 1 }    # Like `use warnings`, whose module would take 0.3 MB.
 my ($WNOHANG, $F_SETFD, $O_REPLACE, $TICKS_PER_SECOND, $LINE_BYTES_MAX) = (1, 2, 01101, 100, 65536);
 my (%plan, @command, @environment);
 my ($agent, $output, $readiness, $wait_status, $kill_at, $is_terminated);

@@ -15,7 +15,7 @@ while (my $line = <STDIN>) {
   if (length $value) { $state{$key} = $value } else { delete $state{$key} }
   syswrite STDOUT, "held\n" if $key eq 'needed';
 }
-exit if delete $state{needed} ne 'true';
+exit if (delete $state{needed} // '') ne 'true';
 my $program = delete $state{program};
 
 # If the name is taken, the agent died before it had retired the previous holder, which still serves.

@@ -1,5 +1,6 @@
 # The common beginning of the other two scripts, for 64-bit Linux. It loads no modules, to save memory.
 # It takes the first argument: the name of the holder's abstract Unix socket.
+BEGIN { $^W = 1 }    # Like `use warnings`, whose module would take 0.3 MB.
 my $name = shift;
 my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SCM_RIGHTS, $SO_PEERCRED) = (1, 1, 1, 1, 17);
 my $MSGHDR = 'x16 P Q P Q x8';

@@ -2,6 +2,7 @@
 # Sends each client of port 9000 a TCP segment from far before its window. If conntrack lets that pass untranslated, the
 # client resets the connection. The spec searches the log for "connection established" and "ERROR".
 use strict;
+use warnings;
 use IO::Socket::INET;
 use constant { PORT => 9000, TCP => 6, SYN => 2, RST => 4, PUSH_ACK => 24 };
 $| = 1;
