@@ -24,7 +24,7 @@ test('an alias selects the command that it stands for', async (t) => {
 
 test('the names that the manual does not show select no command', async (t) => {
   for (const word of ['edge', 'keeper', 'rights'])
-    t.regex((await runTroupe([word, '--help'])).stderr, /^troupe: unknown command [^\n]*\n$/, word);
+    await t.throwsAsync(runTroupe([word, '--help']), { message: /\ntroupe: unknown command [^\n]*\n$/ }, word);
 });
 
 test('--data-dir selects a cluster, before or after a command of the built-in client', async (t) => {

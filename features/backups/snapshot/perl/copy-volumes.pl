@@ -38,7 +38,7 @@ my %STAMPS_MAPPED_WRITES = map { $_ => 1 } 0xef53, 0x58465342, 0x9123683e, 0xf2f
 
 my ($staging, @volumes) = @ARGV;
 my ($contents, $list_file) = ("$staging/.contents", "$staging/.list");
-my ($buffer, $entries, $boot_time, $captured) = ("\0" x XATTR_BYTES_MAX);
+my ($buffer, $entries, $boot_time, $captured) = ("\0" x XATTR_BYTES_MAX, 0, 0);
 # By inode: the change time that proves a file unchanged, whether `prepare` copied it, whether its copy is final, and
 # its number of names.
 my (%stamps, %copied, %is_captured, %links);

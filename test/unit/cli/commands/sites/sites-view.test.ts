@@ -30,7 +30,7 @@ test('a site shows its latest contact, the sums of its nodes and each version', 
     { name: 'empty', nodes: [] },
   ];
   t.deepEqual(cells(siteLines(sites, NOW_MS)), [
-    ['shop', '1/2', '12s ago', '4.0 MB', '1.0 kB', '1.0.0,1.1.0', '1 pod, 2 feeds'],
+    ['shop', '1/2', '12s ago', '3.81 MiB', '1000 B', '1.0.0,1.1.0', '1 pod, 2 feeds'],
     ['empty', '0/0', '<none>', '<none>', '<none>', '<none>', '<none>'],
   ]);
 });
