@@ -95,7 +95,7 @@ export interface GatewayDependencies extends Contained {
   readonly tokens?: TokenIssuer | undefined;
   /**
    * Go's typed clients get the list items of built-in kinds without kind and apiVersion, as from Kubernetes. Only test
-   * clusters set this, because programs that were written against a released version may read those fields.
+   * clusters set this, because the manual promises those fields.
    */
   readonly omitsItemTypeMeta?: boolean | undefined;
 }

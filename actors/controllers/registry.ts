@@ -203,7 +203,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     ]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
     byNamespace(() => [new ClaimProtectionController(), local(new UnusedClaimsController(), 'persistentvolumeclaims')]),
-    // Hosts of earlier releases know no shard of the second controller, so this one must not be split.
+    // Hosts of 0.3.0 know no shard of the second controller, so this one must not be split.
     ControllerShard.sharingState(() => [new VolumeProtectionController(), new AttributesClassProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
     new ControllerShard(() => [local(balancerController(balancerPool))]),
@@ -229,7 +229,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new BootstrapTokensController()]),
     new ControllerShard(() => [new ClusterAuthenticationController(dependencies.caCertificatePem, frontProxy)]),
     new ControllerShard(() => [new AvailabilityController(servers)]),
-    // Shared, so that hosts of earlier releases agree on the list of shards.
+    // Shared, so that hosts of 0.3.0 agree on the list of shards.
     new ControllerShard(() => [
       new PolicyStatusController(kinds),
       ...featureControllers().filter(({ home }) => home !== podsHome),

@@ -1,6 +1,6 @@
 /** Computes the result of a server-side apply. */
+import { withoutGeneratedFields } from '../../migrations/readers/schemas/apply/generated-fields.js';
 import { applyAcrossVersions, applyObject } from '../../schemas/apply/apply-object.js';
-import { withoutGeneratedFields } from '../../schemas/apply/generated-fields.js';
 import { resetFieldsOf, valuesOf } from '../../schemas/apply/kind-fields.js';
 import { parseManagedFields, serializeManagedFields } from '../../schemas/apply/managed-fields.js';
 import { toWriterReplicasPath, fromWriterReplicasPath } from '../../schemas/apply/moved-replicas.js';

@@ -198,7 +198,7 @@ export function finished(
   const { target, settled } = message;
   const { next, requested } = prepareUpdate(draft, previous, message, definition, context);
   if (target !== 'status') checkObjectSize(next, previous, definition);
-  // Both sides have their defaults, so neither an omitted default nor one that an earlier release lacked is a change.
+  // Both sides have their defaults, so neither an omitted default nor one that the stored object lacks is a change.
   const base = specChanged(next, previous, definition)
     ? shareParts(defaultedCopy(previous, definition), previous)
     : previous;

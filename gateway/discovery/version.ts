@@ -18,7 +18,7 @@ export interface VersionInfo {
 }
 
 /**
- * Takes Troupe's version, the platform and Node's version, e.g. `0.1.0`, `linux/amd64`, `v26.15.1`. `goVersion` is set
+ * Takes Troupe's version, the platform and Node's version, e.g. `1.2.3`, `linux/amd64`, `v26.15.1`. `goVersion` is set
  * because clients expect the field.
  */
 export function versionInfo(troupeVersion: string, platform: string, nodeVersion: string): VersionInfo {

@@ -60,7 +60,7 @@ export const hiddenFromHelm =
     return get(call);
   };
 
-/** Lets an update or a patch drop the storage version of an unused CRD, as older releases of the API do. */
+/** Lets an update or a patch drop the storage version of an unused CRD, as installing a previous release of the API does. */
 export const asTakeover =
   (write: Verb): Verb =>
   async (call) =>

@@ -1,6 +1,6 @@
 /** The parts of a configured URL that a request needs, read as Go's HTTP client reads them. */
 import { domainToASCII } from 'node:url';
-import { type GoUrl, parseUrl } from '../../schemas/go/url.js';
+import { parseStoredUrl } from '../../migrations/readers/runtime/services/stored-url.js';
 
 export interface RequestUrl {
   readonly scheme: string;
@@ -11,16 +11,6 @@ export interface RequestUrl {
   readonly host: string;
   /** The escaped path and query. */
   readonly target: string;
-}
-
-/** Earlier versions stored webhook URLs that only JavaScript's parser accepts. Those webhooks must stay reachable. */
-function parseStoredUrl(text: string): GoUrl {
-  const url = parseUrl(text);
-  if (typeof url !== 'string') return url;
-  const normalized = URL.parse(text)?.href.replace(/%(?![\da-f]{2})/gi, '%25');
-  const lenient = normalized === undefined ? url : parseUrl(normalized);
-  if (typeof lenient === 'string') throw new Error(url);
-  return lenient;
 }
 
 /** Throws an Error if the URL is malformed or has no host. */

@@ -1,7 +1,6 @@
 /**
  * Troupe creates the CRDs of the Gateway API and of SIG Multicluster on first use. No user chose their content,
- * so their fields never conflict with a release that a user installs. They are recognized by their field manager, which
- * earlier versions used too.
+ * so their fields never conflict with a release that a user installs. They are recognized by their field manager.
  */
 import type { KubeObject } from '../meta/object.js';
 import type { ManagedEntry } from './managed-fields.js';

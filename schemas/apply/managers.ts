@@ -1,10 +1,10 @@
 /** Computes an object's `metadata.managedFields` after a write, as the JSON in its canonical bytes ('' for none). */
+import { withoutGeneratedFields } from '../../migrations/readers/schemas/apply/generated-fields.js';
 import { inGroupOf, updateOwnership, type Writer } from './update-ownership.js';
 import { type Changes, changesBetween, withoutReset } from './changes.js';
 import { EMPTY, intersection, isEmpty } from './field-set.js';
 import { NO_FIELDS, setOfText } from './field-set-text.js';
 import { createdFieldsText } from './created-fields.js';
-import { withoutGeneratedFields } from './generated-fields.js';
 import { resetFieldsOf, valuesOf } from './kind-fields.js';
 import {
   type ManagedEntry,

@@ -74,7 +74,10 @@ export const conditionOf = (
 export const isReachable = (profile: ClusterProfile): boolean =>
   conditionOf(profile, 'ControlPlaneHealthy')?.status === 'True';
 
-/** Whether the member has seen changes that the hub has lost, and waits for an operator. */
+/** The reason of a member's condition `Synced` while it runs a release that the hub does not support. */
+export const UNSUPPORTED_VERSION = 'UnsupportedVersion';
+
+/** Whether the member waits for an operator, because it has seen changes that the hub has lost, or is too old. */
 export const isHeld = (profile: ClusterProfile): boolean => conditionOf(profile, 'Synced')?.status === 'False';
 
 export const isFenced = (profile: ClusterProfile): boolean =>

@@ -1,9 +1,17 @@
 /** Summarizes members and Placements for `troupe federation status`, the dashboard, problems and metrics. Pure. */
+import { isStopIgnored } from '../../migrations/readers/schemas/federation/ignored-stop.js';
 import { keyOf } from '../meta/object.js';
-import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL } from './cluster-profile.js';
+import {
+  type ClusterProfile,
+  conditionOf,
+  isFenced,
+  isHeld,
+  NAME_LABEL,
+  UNSUPPORTED_VERSION,
+} from './cluster-profile.js';
 import { capacityIn, type MemberCapacity } from './member-capacity.js';
 import type { PendingObject, Placement } from './placement.js';
-import { isStopIgnored, MANAGED_LABEL, type Work } from './work.js';
+import { MANAGED_LABEL, type Work } from './work.js';
 import { unmanagedIn } from './unmanaged-object.js';
 
 export const MEMBER_STATES = ['Ready', 'Joining', 'Unreachable', 'NoAPI', 'Held'] as const;
@@ -60,14 +68,21 @@ export function memberProblemOf(profile: ClusterProfile): MemberProblem | undefi
         advice: "Check the member's control plane and the agent's permissions.",
       };
     case 'Held':
-      return {
-        cause: `The hub has lost changes that the member runs (Works: ${profile.status?.differingWorks?.join(', ')}).`,
-        advice: "Apply them again, or overwrite them with the hub's version.",
-        command: ['resume', profile.metadata.name],
-      };
+      return heldProblemOf(profile);
     default:
       return undefined;
   }
+}
+
+function heldProblemOf(profile: ClusterProfile): MemberProblem {
+  const synced = conditionOf(profile, 'Synced');
+  if (synced?.reason === UNSUPPORTED_VERSION)
+    return { cause: synced.message ?? '', advice: 'Upgrade Troupe in the member. It keeps its workloads meanwhile.' };
+  return {
+    cause: `The hub has lost changes that the member runs (Works: ${profile.status?.differingWorks?.join(', ')}).`,
+    advice: "Apply them again, or overwrite them with the hub's version.",
+    command: ['resume', profile.metadata.name],
+  };
 }
 
 export function unmanagedProblemOf({ status }: ClusterProfile): MemberProblem | undefined {

@@ -24,19 +24,15 @@ export const LEFT_CLAIM_ANNOTATION = 'troupe.dev/left-by-hub';
  * On the manifest of a tombstone. With `Orphan`, the value `Release` removes the agent's marks from the object. With
  * `Delete`, the value `Prune` leaves an adopted object. With either, the value `Stop` deletes a StatefulSet, or scales
  * it to zero if its claims would be deleted with it. With `Orphan`, the value `Sweep` deletes a Namespace's pods and
- * claims that have the two annotations above. Earlier agents ignore the annotation.
+ * claims that have the two annotations above.
  */
 export const REMOVAL_ANNOTATION = 'troupe.dev/removal';
 
 export const removalOf = ({ metadata }: Manifest): string | undefined => metadata.annotations?.[REMOVAL_ANNOTATION];
 
-/** Whether an earlier agent would confirm this tombstone, and leave the StatefulSet running. */
+/** Whether the tombstone stops a StatefulSet, and keeps its claims. */
 export const isOrphaningStop = ({ tombstone, workload }: WorkSpec): boolean =>
   tombstone === 'Orphan' && workload.manifests.some((manifest) => removalOf(manifest) === 'Stop');
-
-/** `deleted` is the Work's current condition `Deleted`. */
-export const isStopIgnored = (spec: WorkSpec, deleted: Condition | undefined): boolean =>
-  deleted?.status === 'True' && deleted.reason !== STOPPED && isOrphaningStop(spec);
 
 /** The reason with which an agent confirms that it has understood such a tombstone. */
 export const STOPPED = 'Stopped';

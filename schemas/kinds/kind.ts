@@ -117,7 +117,7 @@ export interface KindDefinition<T = KubeObject> {
    * documents.
    */
   readonly custom?: CustomStructure;
-  /** The minor version of Kubernetes that added the kind, if hosts of an earlier release of Troupe do not serve it. */
+  /** The minor version of Kubernetes that added the kind, if hosts of the previous release of Troupe do not serve it. */
   readonly sinceMinor?: number;
   /** Whether `metadata.generation` counts spec changes. */
   readonly hasGeneration: boolean;

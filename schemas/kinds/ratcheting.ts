@@ -1,6 +1,6 @@
 /**
- * Validation ratcheting for built-in kinds. A rule that is stricter than in a released version refuses new values only,
- * so that an object which that version stored can still be updated, and its finalizers removed.
+ * Validation ratcheting for built-in kinds. A rule that has become stricter refuses new values only, so that a stored
+ * object which breaks it can still be updated, and its finalizers removed.
  */
 import type { FieldError } from '../errors.js';
 

@@ -51,7 +51,7 @@ export const JOBS = [
 ] as const;
 export type Job = (typeof JOBS)[number];
 
-/** Lists the jobs besides `kubelet` that a node's agent serves. Simulated nodes and older agents lack it. */
+/** Lists the jobs besides `kubelet` that a node's agent serves. Simulated nodes lack it. */
 export const NODE_JOBS_ANNOTATION = 'node.troupe.dev/metrics-jobs';
 
 export const isJob = (name: string): name is Job => (JOBS as readonly string[]).includes(name);

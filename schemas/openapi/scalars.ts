@@ -1,10 +1,11 @@
 /** Validates and canonicalizes scalar values. Each check returns the value to keep, which is usually its input. */
+import { readStoredInt64 } from '../../migrations/readers/schemas/openapi/stored-int64.js';
 import { illegalBase64At } from '../go/base64.js';
 import { trimSpace } from '../go/strings.js';
 import { type Instant, parseInstant, quoteTimeText, RFC3339_MICRO } from '../go/time.js';
 import { canonicalQuantity } from '../meta/quantity.js';
 import { formatTime } from '../meta/time.js';
-import { ExactNumber, isInt64 } from '../json/exact-number.js';
+import { isInt64 } from '../json/exact-number.js';
 import type { ScalarType } from './table.js';
 import { wrongType, wrongValue } from './walk.js';
 
@@ -12,8 +13,6 @@ import { wrongType, wrongValue } from './walk.js';
 export type ScalarCheck = (value: unknown, goType: string) => unknown;
 
 const int32Max = 2_147_483_647;
-/** Older versions stored this value rounded up, to a number that overflows int64. */
-const INT64_MAX = new ExactNumber('9223372036854775807');
 const quantityCacheMax = 2_000;
 const quantities = new Map<string, string>();
 
@@ -22,7 +21,7 @@ export const scalarChecks: Readonly<Record<ScalarType, ScalarCheck>> = {
   string: (value, goType) => (typeof value === 'string' ? value : wrongType(value, goType)),
   boolean: (value, goType) => (typeof value === 'boolean' ? value : wrongType(value, goType)),
   int32: (value, goType) => (isInt32(value) ? value : wrongType(value, goType)),
-  int64: (value, goType) => (value === 2 ** 63 ? INT64_MAX : isInt64(value) ? value : wrongType(value, goType)),
+  int64: (value, goType) => checkInt64(readStoredInt64(value), goType),
   double: (value, goType) => (typeof value === 'number' || value instanceof Number ? value : wrongType(value, goType)),
   intOrString: (value) => (typeof value === 'string' || isInt32(value) ? value : wrongType(value, 'int32')),
   byte: checkBytes,
@@ -119,4 +118,8 @@ function checkMicroTime(value: unknown): unknown {
 function formatInUtc({ seconds }: Instant, value: string): string {
   const text = formatTime(seconds * 1_000);
   return /^\d/.test(text) ? text : wrongValue(`parsing time ${quoteTimeText(value)}: year out of range`);
+}
+
+function checkInt64(value: unknown, goType: string): unknown {
+  return isInt64(value) ? value : wrongType(value, goType);
 }

@@ -1,11 +1,12 @@
 /**
  * Creates missing bootstrap objects, reconciles the default roles, and updates objects that contain the API's address.
  */
+import { withDialableServer } from '../../migrations/readers/schemas/kinds/core/cluster-info.js';
 import type { Draft, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { AlreadyExistsError, ConflictError } from '../../schemas/errors.js';
 import { withApiAddresses } from '../../schemas/kinds/core/api-service-objects.js';
-import { type NewObject, withDialableServer } from '../../schemas/kinds/core/bootstrap-objects.js';
+import { type NewObject } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { reconcileDefaultRole } from '../../schemas/kinds/access/reconcile-default-role.js';
 import { reconcileFlowControlObject } from '../../schemas/kinds/flow-control/reconcile-flow-control.js';
 import { withSecondRange } from '../../schemas/kinds/networking/service-cidr.js';

@@ -1,6 +1,7 @@
 /** What removing a cluster's pods needs from their container runtime. Only that runtime's driver is loaded. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { hasUsedDocker } from '../../migrations/readers/server/lifecycle/has-used-docker.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
 import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
@@ -32,7 +33,6 @@ export async function openRuntimeCleanup(
   // A first start that fails records nothing, but may have started containerd.
   const cri = persisted?.cri ?? (!persisted?.docker && has(containerdDirectory) ? 'containerd' : undefined);
   if (cri) return (await import('./cri-cleanup.js')).criCleanup(cri, dataDirectory, clusterId);
-  // Agents of real nodes write agent.json. Older versions left no other record of the runtime.
-  if (persisted && !persisted.docker && !has('agent.json')) return undefined;
+  if (persisted && !hasUsedDocker(persisted, dataDirectory)) return undefined;
   return (await import('./docker-cleanup.js')).dockerCleanup(persisted?.docker, clusterId);
 }

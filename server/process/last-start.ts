@@ -9,7 +9,7 @@ import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 import { LAST_START_FILE } from './machine-directories.js';
 
-/** Release 0.2.0 reads and writes only `cwd` and `args`. cli/commands/up/kept-settings.ts describes the other fields. */
+/** `toStartRecord` completes the optional fields, which cli/commands/up/kept-settings.ts describes. */
 export interface LastStart {
   readonly cwd: string;
   /** Includes the keys of the configuration file, and the kept flags. */
@@ -23,7 +23,7 @@ export function saveLastStart(dataDirectory: string, start: LastStart): void {
   writeFileAtomicSync(path.join(dataDirectory, LAST_START_FILE), `${JSON.stringify(start)}\n`, 0o600);
 }
 
-/** Undefined if an older version started the cluster. Throws a one-line Error if the file is damaged. */
+/** Undefined if no start is recorded. Throws a one-line Error if the file is damaged. */
 export function readLastStart(dataDirectory: string): LastStart | undefined {
   const file = path.join(dataDirectory, LAST_START_FILE);
   if (!existsSync(file)) return undefined;

@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { completeRunFile, type StoredRunFile } from '../../migrations/readers/server/process/stored-run-file.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { runProgramSync } from '../../runtime/programs/run-program.js';
 import { tryReadJson } from '../../runtime/process/try-read.js';
@@ -19,12 +20,12 @@ export interface RunFile {
   /** The dashboard on the loopback address, if it is served. */
   readonly dashboardUrl?: string | undefined;
   readonly runtime: string;
-  /** The effective flags by name. Absent if an older version started the cluster. */
+  /** The effective flags by name. Absent if they are unknown. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** A hash of the running build. Absent if an older version started the cluster. */
-  readonly build?: string;
-  /** Where the process wrote this file. Absent if an older version started the cluster. */
-  readonly directory?: string;
+  /** A hash of the running build. */
+  readonly build: string;
+  /** Where the process wrote this file. */
+  readonly directory: string;
 }
 
 export const runFileIn = (dataDirectory: string): string => path.join(dataDirectory, 'run.json');
@@ -59,21 +60,21 @@ export function runningCluster(dataDirectory: string): RunFile | undefined {
 
 /** Like `runningCluster`, but never throws. Undefined therefore does not mean that the cluster is stopped. */
 export function visibleCluster(dataDirectory: string): RunFile | undefined {
-  const run = tryReadJson<RunFile>(runFileIn(dataDirectory));
-  return run !== undefined && !isCopied(run, dataDirectory) && isRunning(run) ? run : undefined;
+  const stored = tryReadJson<StoredRunFile>(runFileIn(dataDirectory));
+  if (stored === undefined) return undefined;
+  const run = completeRunFile(stored, dataDirectory, startTicksOf);
+  return !isCopied(run, dataDirectory) && isRunning(run) ? run : undefined;
 }
 
 /** False if the process has exited, even if another one has its PID now. */
 export function isRunning(run: RunFile): boolean {
   const started = startTicksOf(run.pid);
-  // Older versions recorded no start time on macOS.
-  const isSame = started === run.startTicks || (run.startTicks === '' && process.platform !== 'linux');
-  return started !== undefined && isSame;
+  return started !== undefined && started === run.startTicks;
 }
 
 /** The process of a copied file runs the original directory. */
 function isCopied({ directory, pid }: RunFile, dataDirectory: string): boolean {
-  if (directory === undefined || !isOtherDirectory(directory, dataDirectory)) return false;
+  if (!isOtherDirectory(directory, dataDirectory)) return false;
   return tryReadJson<RunFile>(runFileIn(directory))?.pid === pid;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Publishes the ConfigMap from which extension API servers learn which CAs to trust. Restores it if it was deleted or
- * has other content, for example from an earlier release.
+ * has other content.
  */
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { FrontProxy } from '../../../runtime/aggregation/remote-servers.js';

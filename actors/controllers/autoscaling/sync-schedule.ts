@@ -1,12 +1,6 @@
 /** Schedules the evaluations of autoscalers, at startup and afterwards. Pure. */
+import { staggerUntouched } from '../../../migrations/readers/actors/controllers/autoscaling/stagger-untouched.js';
 import type { HorizontalPodAutoscaler, ObjectKey } from '../../../schemas/meta/object.js';
-
-/**
- * Autoscalers that an earlier release stored but never ran may all rescale at once, so their first evaluations are
- * staggered within this period.
- */
-const STAGGER_PERIOD_MS = 5 * 60_000;
-const STAGGER_STEP_MAX_MS = 1_000;
 
 const SECOND_MS = 1_000;
 
@@ -23,13 +17,13 @@ export function initialSchedule(
 ): InitialSchedule {
   const groups = Map.groupBy(all, ([, { status }]) => (status?.conditions?.length ? 'known' : 'untouched'));
   const [known = [], untouched = []] = [groups.get('known'), groups.get('untouched')];
-  const stepMs = Math.min(STAGGER_STEP_MAX_MS, STAGGER_PERIOD_MS / untouched.length);
+  const untouchedKeys = untouched.map(([key]) => key);
   return {
     afterMs: new Map([
       ...known.map(([key], i) => [key, (i * intervalMs) / known.length] as const),
-      ...untouched.map(([key], i) => [key, i * stepMs] as const),
+      ...staggerUntouched(untouchedKeys),
     ]),
-    untouched: untouched.map(([key]) => key),
+    untouched: untouchedKeys,
   };
 }
 

@@ -37,7 +37,7 @@ export function noteOf(claim: PersistentVolumeClaim, namespaceUid: string | unde
   return { [CLAIM_NOTE]: JSON.stringify(note) };
 }
 
-/** Keeps the note current, and adds it to the volumes of earlier releases. */
+/** Keeps the note current, and adds it if it is missing or damaged. */
 export async function updateNote(
   volume: PersistentVolume,
   claim: PersistentVolumeClaim,

@@ -92,7 +92,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     return isMember ? keys.filter((key) => isMember(this.#owners.get(key)!, pod)) : keys;
   }
 
-  /** Logs the owners that an earlier release stored without running, because their pods appear unexpectedly. */
+  /** Logs the owners that were stored while no controller ran, because their pods appear unexpectedly. */
   #logUntouched(): void {
     const { isUntouched = () => false, isIgnored = () => false } = this.workload;
     const isNew = (owner: O) => isUntouched(owner) && !isIgnored(owner);

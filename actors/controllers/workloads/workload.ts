@@ -42,10 +42,7 @@ export interface Workload<O extends KubeObject, M extends object = object, P ext
   readonly eventMessages?: PodEventMessages;
   /** Whether to skip the owner and its pods, because it is finished or managed by another controller. */
   readonly isIgnored?: (owner: O) => boolean;
-  /**
-   * Whether no controller has reconciled the owner yet. For kinds that earlier releases stored without running: such
-   * owners are logged at startup.
-   */
+  /** Whether no controller has reconciled the owner yet. Such owners are logged at startup. */
   readonly isUntouched?: (owner: O) => boolean;
   /** Opens the additional views that `decide` needs, and watches those whose changes affect owners. */
   open(context: ControllerContext, owners: View<O>): Promise<Gather<O, M, P>>;

@@ -5,7 +5,7 @@ export interface Addon {
   /** Also the name of the chart, of the release and of the HelmChart. */
   readonly name: string;
   readonly description: string;
-  /** The project's own repository, which earlier releases wrote into the HelmChart. */
+  /** The project's own repository, which an upgrade replaces with the pinned archive. */
   readonly repo: string;
   /** The archive's URL. One in a Git repository names a commit, because projects have rewritten archives there. */
   readonly archiveUrl: string;

@@ -53,7 +53,7 @@ export async function dataPathFindings(client: Client, only?: string): Promise<F
 /** For a worker, which has no credentials for the API. */
 export async function localDataPathFindings(dataDirectory: string, node: string): Promise<Finding[]> {
   const report = await requestDataPathReport(dataDirectory);
-  const untested = 'not tested, because the agent is not running, does not route Services, or is of an older version';
+  const untested = 'not tested, because the agent is not running or does not route Services';
   const findings = report ? judgeReport(report) : [warn(ABOUT, untested, `see \`${commandLine('status')}\``)];
   return findings.map((finding) => onNodes(finding, node));
 }

@@ -75,7 +75,9 @@ export function resumeMember(name: string, options: ConnectOptions): Promise<voi
     const profile = await findProfile(api, name);
     if (!profile) throw unknownMember(name);
     if (!isHeld(profile)) throw new Error(`the member ${name} is not held, so there is nothing to resume`);
-    const own = { uid: profile.metadata.uid, annotations: { [ACCEPT_RESTORE_ANNOTATION]: profile.status!.heldAt! } };
+    const heldAt = profile.status?.heldAt;
+    if (heldAt === undefined) throw new Error(`the member ${name} is held because its Troupe is too old: upgrade it`);
+    const own = { uid: profile.metadata.uid, annotations: { [ACCEPT_RESTORE_ANNOTATION]: heldAt } };
     await api.apply({ ...PROFILE, metadata: { ...profileOf(name).metadata, ...own } });
     stdout.line(`${name} will apply the hub's Works. Objects that the hub does not know stay as they are.`);
   });

@@ -1,4 +1,5 @@
 /** Decides which settings of a cluster of `troupe up` the fleet of `init --from` keeps. */
+import { toStartRecord } from '../../../migrations/readers/cli/commands/up/start-record.js';
 import type { InitOptions } from '../../../fleet/install/init.js';
 import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { checkSettings } from '../../../fleet/settings/check-settings.js';
@@ -8,7 +9,7 @@ import { findSettingsPluginProblem } from '../../../server/flags/network-plugin-
 import { readLastStart } from '../../../server/process/last-start.js';
 import { hasLifetime } from '../up/flag-lifetimes.js';
 import { describeFlags, pickFlags } from '../up/flag-values.js';
-import { NO_START, toStartRecord, withoutContradicted } from '../up/kept-settings.js';
+import { NO_START, withoutContradicted } from '../up/kept-settings.js';
 import { readMachineSettings } from '../up/machine-settings.js';
 
 /** The migration itself deals with these, or they describe only a single process. */

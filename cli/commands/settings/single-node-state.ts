@@ -1,4 +1,5 @@
 /** Reads the settings of a cluster of `troupe up` from its data directory. */
+import { toStartRecord } from '../../../migrations/readers/cli/commands/up/start-record.js';
 import { flagAliases } from '../../../fleet/settings/setting-flags.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { nearestWord } from '../../../schemas/nearest-word.js';
@@ -7,7 +8,7 @@ import { commandLine, dataFlag, displayPath } from '../../../server/process/comm
 import { type LastStart, readLastStart } from '../../../server/process/last-start.js';
 import { FLAGS_BY_LIFETIME, hasLifetime } from '../up/flag-lifetimes.js';
 import { pickFlags } from '../up/flag-values.js';
-import { type StartRecord, toStartRecord } from '../up/kept-settings.js';
+import { type StartRecord } from '../up/kept-settings.js';
 import { readMachineSettings } from '../up/machine-settings.js';
 
 export interface SingleNodeState extends StartRecord {
@@ -22,7 +23,7 @@ export function readSingleNodeState(data: string): SingleNodeState {
   const last = readLastStart(data);
   if (!last)
     throw new Error(
-      `an older version started the cluster in ${displayPath(data)}, and recorded no settings: stop it, and run \`${commandLine('up', dataFlag(data))}\` once with your flags`,
+      `the cluster in ${displayPath(data)} has recorded no settings: stop it, and run \`${commandLine('up', dataFlag(data))}\` once with your flags`,
     );
   const record = toStartRecord(last);
   return { ...record, last, kept: { ...record.settings, ...readMachineSettings(data) } };

@@ -41,7 +41,7 @@ export const FLAGS_BY_LIFETIME = {
     '--tracing-endpoint',
     '--tracing-sample-ratio',
   ],
-  /** Kept with the description of the machine, where earlier releases read it too. Also as a key of `--config`. */
+  /** Kept with the description of the machine, where 0.3.0 reads it too. Also as a key of `--config`. */
   machine: [
     '--api',
     '--authorization-mode',

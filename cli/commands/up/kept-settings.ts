@@ -1,9 +1,8 @@
 /** Decides which flags a start of `troupe up` takes from the cluster, and which it leaves for the next start. Pure. */
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
-import type { LastStart } from '../../../server/process/last-start.js';
 import { hasLifetime } from './flag-lifetimes.js';
-import { parseFlagValues, pickFlags } from './flag-values.js';
+import { pickFlags } from './flag-values.js';
 
 export interface StartRecord {
   /** All flags of the last start, from any source. */
@@ -32,24 +31,6 @@ export interface StartPlan {
 }
 
 export const NO_START: StartRecord = { flags: {}, typed: {}, settings: {}, pending: {} };
-
-/** Also reads the record of release 0.2.0, which has only the arguments. */
-export function toStartRecord({ cwd, args, typed, settings, pending = {} }: LastStart): StartRecord {
-  const flags = parseFlagValues(args, cwd);
-  const own = typed ?? parseFlagValues(withoutConfigKeys(args), cwd);
-  return { flags, typed: own, settings: settings ?? settingsAmong(flags, own), pending };
-}
-
-/**
- * The file's keys precede the command line, each as one word. A typed flag of that form before `--config` cannot be
- * told from them, and counts as a key.
- */
-function withoutConfigKeys(args: readonly string[]): readonly string[] {
-  const isConfig = (word: string): boolean => /^--config(=|$)/.test(word);
-  if (!args.some(isConfig)) return args;
-  const hasSeparateValue = (at: number): boolean => args[at + 1]?.startsWith('-') === false;
-  return args.slice(args.findIndex((word, at) => at > 0 && (isConfig(word) || hasSeparateValue(at))));
-}
 
 /** Returns those of a start's flags that its record keeps. */
 export const settingsAmong = (flags: SettingFlags, typed: SettingFlags): SettingFlags =>

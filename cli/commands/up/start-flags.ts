@@ -33,12 +33,11 @@ export function effectiveFlags(flags: SettingFlags, machine: MachineOptions, url
 }
 
 /** Returns those of the given flags that differ from the running cluster's. */
-export function ignoredFlags(given: SettingFlags, { flags, runtime, url }: RunFile): SettingFlags {
+export function ignoredFlags(given: SettingFlags, { flags, url }: RunFile): SettingFlags {
   const values = flagsOf(given);
   return pickFlags(given, (name) => {
     const value = values[name];
     if (value === undefined || (name === '--api' && value === new URL(url).host)) return false;
-    // Older versions recorded only the runtime.
-    return flags ? flags[name] !== value : name === '--runtime' && value !== runtime;
+    return flags?.[name] !== value;
   });
 }

@@ -1,11 +1,12 @@
 /** Adds the cluster's settings to the flags of one start of `troupe up`, and records them for the next. */
+import { toStartRecord } from '../../../migrations/readers/cli/commands/up/start-record.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { readLastStart, saveLastStart } from '../../../server/process/last-start.js';
 import { hasLifetime } from './flag-lifetimes.js';
 import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from './flag-values.js';
-import { NO_START, planStart, type StartPlan, type StartRecord, toStartRecord } from './kept-settings.js';
+import { NO_START, planStart, type StartPlan, type StartRecord } from './kept-settings.js';
 import { readMachineSettings } from './machine-settings.js';
 import type { UpOptions, UpRequest } from './up.js';
 

@@ -30,7 +30,7 @@ export async function requestTokens(
     {
       async [oauth.customFetch](url, { headers, body }) {
         tokens = tokensOf(await post({ url, headers, form: body }));
-        // The library requires an access token and `iat`, but Kubernetes and earlier releases do not. An ID token without
+        // The library requires an access token and `iat`, but Kubernetes does not. An ID token without
         // `iat` is left to the API server, which verifies every ID token.
         const isDated = parseWebToken(tokens.idToken)?.claims['iat'] !== undefined;
         return Response.json({

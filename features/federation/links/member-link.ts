@@ -31,8 +31,9 @@ import { dispatchMemberRequest } from '../../../schemas/messages/member-link-che
 import type { ServiceSync, ServiceSyncReply } from '../../../schemas/messages/member-services.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { formatTime } from '../../../schemas/meta/time.js';
+import { findOldMember } from './find-old-member.js';
 import type { HubObjects } from './hub-objects.js';
-import { markText, reportedStatus, silentStatus } from './profile-status.js';
+import { markText, refusedStatus, reportedStatus, silentStatus } from './profile-status.js';
 import { ServiceLink } from './services/service-link.js';
 import { ServiceRecords } from './services/service-records.js';
 import { WorkFeed } from './work-feed.js';
@@ -85,6 +86,9 @@ export class MemberLink implements MemberUpProtocol {
     const profile = this.#profile();
     const mark = this.#feed.mark;
     if (!mark || this.#isStopped) throw new ServiceUnavailableError(`the link of ${this.self.name} has moved`);
+    const version = heartbeat.kubernetesVersion ?? profile.status?.version?.kubernetes ?? '';
+    const refusal = findOldMember(version);
+    if (refusal) return this.#refuse(version, refusal);
     if (position !== undefined) this.#feed.handleHeartbeat(position);
     const reply = { mark, position: this.#feed.position, history: historyOf(accepted, works, profile) };
     await this.#updateStatus((status, now) =>
@@ -102,6 +106,13 @@ export class MemberLink implements MemberUpProtocol {
   async report(message: WorkReports): Promise<{ failed: string[] }> {
     this.#profile();
     return { failed: await this.#statuses.write(message) };
+  }
+
+  /** The agent then behaves as if the hub were down, and keeps what the member runs. */
+  async #refuse(version: string, refusal: string): Promise<never> {
+    this.#feed.reset();
+    await this.#updateStatus((status, now) => refusedStatus(status, version, refusal, now));
+    throw new ServiceUnavailableError(refusal);
   }
 
   #profile(): ClusterProfile {

@@ -1,5 +1,9 @@
 /** Computes a ClusterProfile's status from its agent's heartbeats. It changes only on transitions. Pure. */
-import { type ClusterProfileStatus, SILENT_SINCE_RESTART } from '../../../schemas/federation/cluster-profile.js';
+import {
+  type ClusterProfileStatus,
+  SILENT_SINCE_RESTART,
+  UNSUPPORTED_VERSION,
+} from '../../../schemas/federation/cluster-profile.js';
 import { withCapacity } from '../../../schemas/federation/member-capacity.js';
 import { type HubMark, MEMBER_SILENCE_MS, type MemberHeartbeat } from '../../../schemas/messages/member-link.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
@@ -15,6 +19,8 @@ const condition = (type: string, status: Condition['status'], reason: string, me
   reason,
   message,
 });
+
+const CONNECTED = condition(HEALTHY, 'True', 'AgentConnected', 'The agent is connected.');
 
 const withCondition = (status: ClusterProfileStatus, next: Condition, now: string): ClusterProfileStatus => ({
   ...status,
@@ -36,6 +42,18 @@ export function silentStatus(
   );
 }
 
+/** A refused member is held, not unreachable, because a failover would replace the workloads that it still runs. */
+export function refusedStatus(
+  before: ClusterProfileStatus,
+  kubernetesVersion: string,
+  refusal: string,
+  now: string,
+): ClusterProfileStatus {
+  const { heldAt: _, differingWorks: __, ...rest } = before;
+  const connected = withCondition({ ...rest, version: { kubernetes: kubernetesVersion } }, CONNECTED, now);
+  return withCondition(connected, condition('Synced', 'False', UNSUPPORTED_VERSION, refusal), now);
+}
+
 /** `storeGeneration` is the hub's. A member becomes healthy only when it has reported its Works for that generation. */
 export function reportedStatus(
   before: ClusterProfileStatus,
@@ -48,8 +66,7 @@ export function reportedStatus(
   if (apiError !== undefined)
     return withCondition(status, condition(HEALTHY, 'False', 'APIUnavailable', apiError), now);
   if (checkedGeneration !== storeGeneration) return status;
-  const connected = condition(HEALTHY, 'True', 'AgentConnected', 'The agent is connected.');
-  const { heldAt: _, differingWorks: __, ...healthy } = withCondition({ ...status, storeGeneration }, connected, now);
+  const { heldAt: _, differingWorks: __, ...healthy } = withCondition({ ...status, storeGeneration }, CONNECTED, now);
   if (!differingWorks || !accepted)
     return withCondition(healthy, condition('Synced', 'True', 'Following', 'The member follows the hub.'), now);
   const message = 'The hub has lost changes that the member has applied. The member accepts no further change.';

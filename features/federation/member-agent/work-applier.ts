@@ -70,7 +70,7 @@ interface WorkState {
   failures: number;
   /** For `runOnce`: the member's Job has had a Work of this name without interruption. */
   continuesJob?: boolean;
-  /** The Work was refused for its namespace's origin. One from an earlier release does not name its namespace. */
+  /** The Work was refused for its namespace's origin. Its tombstone may lack the optional `namespaceUid`. */
   isForeign?: boolean;
   /** The digest of the version whose status has been reported. */
   reported?: string;

@@ -18,7 +18,7 @@ export class HostScraper {
     private readonly clock: Clock,
   ) {}
 
-  /** Hosts of releases without metrics do not respond, and so are not listed. */
+  /** Lists the hosts that have responded recently. */
   async names(): Promise<string[]> {
     const ask = metricsAsk('name', {}, GATHER_MS);
     const replies = await this.bus.gather(metricsHostsSubject, ask, Number.POSITIVE_INFINITY);

@@ -1,4 +1,6 @@
 /** Finds the workloads that do not run in their members. The hub has only their statuses, and no pods or Events. Pure. */
+import { parseStoredSchedule } from '../../../migrations/readers/schemas/kinds/batch/stored-schedule.js';
+import { findStoredTimeZoneError } from '../../../migrations/readers/schemas/kinds/batch/stored-time-zone.js';
 import { isFederated } from '../../../schemas/federation/federated-namespace.js';
 import {
   isFailure,
@@ -8,8 +10,6 @@ import {
   shortfallReasons,
 } from '../../../schemas/federation/federation-report.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
-import { parseStoredSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
-import { findStoredTimeZoneError } from '../../../schemas/kinds/batch/time-zone.js';
 import type { CronJob, Job, KubeObject } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { conditionWith, type Finding, type Lookup, MINUTE, sentence, sinceOf, timeOr } from './finding.js';

@@ -13,7 +13,7 @@ export type GetJson = (url: string, caPem: string | undefined) => Promise<unknow
 const FETCH_INTERVAL_MS = 10_000;
 /** Limits the cost of a forged token without a key ID. Issuers have a few keys. */
 const CANDIDATES_MAX = 32;
-/** `jose` refuses shorter RSA keys, which Kubernetes and earlier releases accept. */
+/** `jose` refuses shorter RSA keys, which Kubernetes accepts. */
 const JOSE_RSA_BITS_MIN = 2048;
 
 export class IssuerKeys {

@@ -16,7 +16,7 @@ export interface RegisteredUser {
   /** When the latest certificate was issued, and when it expires. Absent for a removed user. */
   readonly since?: string;
   readonly until?: string;
-  /** Identifies the key of the CA that issued the latest certificate. Absent from earlier releases. */
+  /** Identifies the key of the CA that issued the latest certificate. Absent if it is unknown. */
   readonly issuer?: string | undefined;
   /** Certificates issued before this time are rejected. */
   readonly refusedBefore?: string;

@@ -52,7 +52,7 @@ function applyDefaults(object: InputObject<IStatefulSet>): void {
   defaultPodTemplate(spec.template);
   for (const claim of spec.volumeClaimTemplates ?? []) defaultClaim(claim);
   const { type, rollingUpdate } = spec.updateStrategy!;
-  // A spec that an earlier release stored lacks this default, and may be shared, so it is copied.
+  // A stored spec may lack this default, and may be shared, so it is copied.
   if (type === 'RollingUpdate' && rollingUpdate && rollingUpdate.maxUnavailable === undefined)
     object.spec = { ...spec, updateStrategy: { type, rollingUpdate: { ...rollingUpdate, maxUnavailable: 1 } } };
 }

@@ -52,7 +52,7 @@ const podMetrics = (version: string) =>
     },
   });
 
-/** The two versions have the same fields. Discovery prefers the first, as earlier releases did. */
+/** The two versions have the same fields. Discovery prefers the first, as the gateways of 0.3.0 do. */
 export const metricsKinds = ['v1beta1', 'v1'].flatMap((version) => [nodeMetrics(version), podMetrics(version)]);
 
 interface Measured {

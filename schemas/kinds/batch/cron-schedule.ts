@@ -119,12 +119,6 @@ export function parseSchedule(text: string): Schedule | string {
   }
 }
 
-/**
- * Parses the schedule of a stored CronJob. Earlier versions treated U+FEFF as white space, and those CronJobs must keep
- * running.
- */
-export const parseStoredSchedule = (text: string): Schedule | string => parseSchedule(text.replaceAll('\ufeff', ' '));
-
 /** Returns the error message for an invalid schedule, or undefined for a valid one. */
 export function findScheduleError(text: string): string | undefined {
   const schedule = parseSchedule(text);

@@ -1,6 +1,5 @@
 /** Validates a CronJob's `timeZone`. */
 import { timeZoneNames } from '../../go/time-zones.js';
-import { hasOffsets } from '../../go/zone-offset.js';
 
 /** Returns Kubernetes' error message for an invalid name, or undefined for a valid one. */
 export function findTimeZoneError(name: string): string | undefined {
@@ -9,13 +8,4 @@ export function findTimeZoneError(name: string): string | undefined {
     return 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
   }
   return timeZoneNames().has(name) ? undefined : `unknown time zone ${name}`;
-}
-
-/**
- * Validates the time zone of a stored CronJob. Earlier versions accepted every name that `Intl` knows, such as
- * `europe/berlin`, and those CronJobs must keep running.
- */
-export function findStoredTimeZoneError(name: string): string | undefined {
-  const problem = findTimeZoneError(name);
-  return problem !== undefined && /^[a-z]/i.test(name) && hasOffsets(name) ? undefined : problem;
 }

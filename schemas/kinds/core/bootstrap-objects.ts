@@ -2,8 +2,7 @@
 import { apiServiceObjects } from './api-service-objects.js';
 import { ENFORCED } from './enforcement.js';
 import { SYSTEM_PRIORITIES } from './priority-class.js';
-import type { KubeObject } from '../../meta/object.js';
-import { advertisedHostOf, parseHost, isWildcardHost, joinHostPort } from '../../addresses/listen-address.js';
+import { advertisedHostOf, joinHostPort } from '../../addresses/listen-address.js';
 import { DEFAULT_SERVICE_CIDR, DEFAULT_SERVICE_RANGE } from '../../addresses/service-ranges.js';
 
 export interface BootstrapConfig {
@@ -122,19 +121,6 @@ function clusterInfo({ caCertificatePem, apiHost, apiPort, machineAddress }: Boo
     metadata: { name: 'cluster-info', namespace: 'kube-public' },
     data: { kubeconfig: `${lines.join('\n')}\n` },
   };
-}
-
-const SERVER_LINE = /server: https:\/\/(\S+)/;
-
-/** Replaces the wildcard address that earlier versions wrote into cluster-info. Returns any other object unchanged. */
-export function withDialableServer(existing: KubeObject, expected: NewObject): KubeObject {
-  const { name, namespace } = existing.metadata;
-  if (expected.kind !== 'ConfigMap' || name !== 'cluster-info' || namespace !== 'kube-public') return existing;
-  const kubeconfig: string = existing['data']?.kubeconfig ?? '';
-  const host = parseHost(SERVER_LINE.exec(kubeconfig)?.[1] ?? '/');
-  if (host === undefined || !isWildcardHost(host)) return existing;
-  const [line] = SERVER_LINE.exec((expected['data'] as { kubeconfig: string }).kubeconfig)!;
-  return { ...existing, data: { ...existing['data'], kubeconfig: kubeconfig.replace(SERVER_LINE, line) } };
 }
 
 /** Returns the objects in creation order. Each is to be created only if it does not exist. */

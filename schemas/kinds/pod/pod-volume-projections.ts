@@ -102,7 +102,7 @@ function checkSource(
   if (serviceAccountToken && ++sources) {
     checkToken(errors, volume, path.child('serviceAccountToken'), serviceAccountToken);
   }
-  // Earlier releases stored these two sources with fewer checks.
+  // The errors of these two sources are ratcheted.
   const newer: Errors = [];
   if (clusterTrustBundle && ++sources) {
     const { path: file = '' } = clusterTrustBundle;

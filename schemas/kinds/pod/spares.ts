@@ -30,7 +30,7 @@ export interface Primary {
   readonly priority: number;
   readonly labels: Labels;
   readonly owner: OwnerReference;
-  /** How long the spare's probes delay its readiness. Absent in the spares of release 0.2.0. */
+  /** How long the spare's probes delay its readiness. Absent if it is unknown. */
   readonly probeSeconds?: number;
 }
 
@@ -44,7 +44,7 @@ export function primaryOf(metadata: ObjectMeta): Primary | undefined {
     const primary: Primary = JSON.parse(metadata.annotations?.[PRIMARY_ANNOTATION] ?? '');
     return primary.owner.uid && primary.labels ? primary : undefined;
   } catch {
-    return undefined; // Earlier releases admit any value.
+    return undefined; // A stored annotation may have any value.
   }
 }
 

@@ -29,7 +29,7 @@ function applyDefaults(object: InputObject<ICSIDriver>): void {
   if (!spec.volumeLifecycleModes?.length) spec.volumeLifecycleModes = ['Persistent'];
   spec.requiresRepublish ??= false;
   spec.seLinuxMount ??= false;
-  // A spec that an earlier release stored lacks this default, and may be shared, so it is copied.
+  // A stored spec may lack this default, and may be shared, so it is copied.
   if (spec.preventPodSchedulingIfMissing === undefined) object.spec = { ...spec, preventPodSchedulingIfMissing: false };
 }
 

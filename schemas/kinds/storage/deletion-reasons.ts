@@ -13,7 +13,7 @@ const DESCRIPTIONS = {
 export type DeletionReason = keyof typeof DESCRIPTIONS;
 
 export interface DeletionCause {
-  /** Absent if it is unknown, as for a claim that release 0.2.0 deleted. */
+  /** Absent if it is unknown. */
   readonly reason?: DeletionReason | undefined;
   /** The controller, for `DeletedByController`. */
   readonly controller?: string | undefined;

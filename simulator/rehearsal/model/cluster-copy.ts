@@ -8,7 +8,7 @@ export interface ClusterCopy {
   readonly isTroupe: boolean;
   /** The types that could not be listed. */
   readonly unreadable: readonly string[];
-  /** By type. A type of OPTIONAL_TYPES is absent if it could not be listed, or if an older version saved the copy. */
+  /** By type. A type of OPTIONAL_TYPES is absent if it could not be listed, or if the saved copy lacks it. */
   readonly objects: Readonly<Record<string, readonly KubeObject[]>>;
 }
 

@@ -60,9 +60,11 @@ export class ModelledMember implements MemberApi {
     if (this.#objects.delete(idOf(ref))) this.#notify(undefined, before);
   }
 
+  gitVersion = 'v1.36.0';
+
   async version(): Promise<string> {
     await this.intercept('version');
-    return 'v1.36.0';
+    return this.gitVersion;
   }
 
   async get(ref: ObjectRef): Promise<KubeObject | undefined> {

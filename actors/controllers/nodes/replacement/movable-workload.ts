@@ -25,10 +25,7 @@ export async function readOwner(pod: PodItem, client: ResourceClient): Promise<K
   return owner?.metadata.uid === pod.controller?.uid ? owner : undefined;
 }
 
-/**
- * An explicit toleration of 300 s looks like the default, but it is in the template too. So pods need no mark, and those
- * that earlier releases created are treated alike.
- */
+/** An explicit toleration of 300 s looks like the default, but it is in the template too. So pods need no mark. */
 function hasExplicitToleration(pod: PodSpec, template: PodSpec | undefined, taint: Taint): boolean {
   if (template?.tolerations?.some((each) => tolerates(each, taint))) return true;
   const own = pod.tolerations?.find((each) => tolerates(each, taint));

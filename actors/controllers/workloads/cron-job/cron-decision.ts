@@ -1,6 +1,7 @@
 /** Decides a CronJob's next actions: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/. Pure. */
-import { type Schedule, parseStoredSchedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
-import { findStoredTimeZoneError } from '../../../../schemas/kinds/batch/time-zone.js';
+import { parseStoredSchedule } from '../../../../migrations/readers/schemas/kinds/batch/stored-schedule.js';
+import { findStoredTimeZoneError } from '../../../../migrations/readers/schemas/kinds/batch/stored-time-zone.js';
+import { type Schedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { soonest } from '../workload.js';
 import { surplusOf } from './cron-history.js';

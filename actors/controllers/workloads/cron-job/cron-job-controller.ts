@@ -1,4 +1,5 @@
 /** Creates the Jobs of CronJobs when they are due. The decisions are made in cron-decision.ts. */
+import { FirstStart } from '../../../../migrations/readers/actors/controllers/workloads/cron-job/first-start.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   again,
@@ -25,7 +26,6 @@ import { jobsView } from '../job/job-workload.js';
 import type { EventText } from '../pod-event-messages.js';
 import { decideCronJob } from './cron-decision.js';
 import type { CronEvent, CronPlan } from './cron-plan.js';
-import { FirstStart } from './first-start.js';
 import { cronJobsView } from './scheduled-job.js';
 
 /** The key of the periodic clock check. No object has an empty key. */

@@ -1,10 +1,10 @@
 /** A view of the controller's Works without their manifests, which would take most of its memory. */
+import { isStopIgnored } from '../../../../migrations/readers/schemas/federation/ignored-stop.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { conditionOf, memberOfNamespace } from '../../../../schemas/federation/cluster-profile.js';
 import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
 import {
   hasJobResult,
-  isStopIgnored,
   type Manifest,
   type MemberObject,
   REPLICAS_PATH,
@@ -49,7 +49,7 @@ export interface WorkItem {
   /** A custom resource other than a workload. An operator may run a database for it, and delete that with it. */
   readonly isOperated?: boolean;
   readonly isSingleton?: boolean;
-  /** A Namespace's Work from an earlier release, by which the member cannot know the hub after a CA rotation. */
+  /** A Namespace's Work without the optional `hubUid`, by which the member cannot know the hub after a CA rotation. */
   readonly lacksHubUid?: true;
   /** The member will not create this singleton, because the Work is from before a restore of the hub. */
   readonly isWithheld?: boolean;

@@ -12,7 +12,6 @@ import type { HubViews } from '../hub-views.js';
 import { addressOf, type ObjectAddress } from '../objects/object-id.js';
 import { referencesIn } from '../objects/references.js';
 import { limitedTo } from '../scope.js';
-import { Renderer } from '../objects/renderer.js';
 
 /** No valid annotation starts with it. */
 const PREFIX = 'uses a copy of ';
@@ -24,19 +23,7 @@ export const isMark = (annotation: string): boolean => annotation.startsWith(PRE
 export const isMarked = (manifest: Manifest | undefined, type: string, name: string): boolean =>
   manifest?.metadata.annotations?.[markOf(type, name)] !== undefined;
 
-const unmarkedRenderers = new WeakMap<Renderer, Renderer>();
-
-/** Renders the revisions with which a release before marks has written its copies. */
-export function withoutMarks(renderer: Renderer): Renderer {
-  const { kind, version } = renderer;
-  if (!unmarkedRenderers.has(renderer)) {
-    const overrides = version.overrides.filter(({ target }) => !['ConfigMap', 'Secret'].includes(target.kind));
-    unmarkedRenderers.set(renderer, new Renderer(kind, { ...version, overrides }));
-  }
-  return unmarkedRenderers.get(renderer)!;
-}
-
-/** Returns a version that has its marks as it is. One that an earlier release approved gets those of the present. */
+/** Adds the marks for the present overrides. Returns a version that has its marks as it is. */
 export function withConfigMarks(
   version: ApprovedVersion,
   { source, views, kinds }: { source: ObjectAddress; views: HubViews; kinds: readonly KindDefinition[] },

@@ -1,4 +1,5 @@
 /** Runs one workload in each selected site, in the stages of its rollout, and reports their combined status. */
+import { withoutMarks } from '../../../../migrations/readers/features/federation/controller/sites/without-marks.js';
 import type { Clock } from '../../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
@@ -22,7 +23,7 @@ import { admitSiteOverrides } from './admit-site-overrides.js';
 import { cronJobStatusOf, jobStatusOf } from './batch-status.js';
 import { asWorks, type CopyState, namesInSite, isDeselected, isRemovable, writeCopies } from './copy-plan.js';
 import type { CopyTarget } from './copy-writer.js';
-import { withConfigMarks, withoutMarks } from './config-marks.js';
+import { withConfigMarks } from './config-marks.js';
 import { deferJob } from './defer-job.js';
 import { outsideQueues } from './deferred-queue.js';
 

@@ -1,8 +1,10 @@
 /** Writes container logs in the CRI format at the kubelet's paths, where log collectors expect them. */
-import { appendFileSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, renameSync } from 'node:fs';
+import { appendFileSync, lstatSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { rmdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { removeDeadEngineLinks } from '../../../../migrations/readers/features/logs/archive/store/engine-links.js';
 import type { LogRun } from '../../../../schemas/logs/log-run.js';
+import { containerLinksIn, namesIn, orUndefined, targetOf } from './collector-entries.js';
 
 /** The maximum length of a file name. */
 const NAME_MAX = 255;
@@ -72,7 +74,7 @@ export class CollectorFiles {
     for (const each of [file, link]) mkdirSync(path.dirname(each), { recursive: true, mode: 0o755 });
     writeFileSync(path.join(file, '..', '..', MARKER), this.owner);
     const stats = lstatSync(file, { throwIfNoEntry: false });
-    // Earlier releases made a link to Docker's file, which must not be written to.
+    // A link leads to someone else's file, which must not be written to.
     if (stats && !stats.isFile()) rmSync(file);
     if (targetOf(link) !== file) {
       rmSync(link, { force: true });
@@ -82,7 +84,7 @@ export class CollectorFiles {
   }
 }
 
-/** Whether another kubelet writes its logs here. Troupe's pods have a marker or, in earlier releases, only links. */
+/** Whether another kubelet writes its logs here. Its pods have regular files, and lack Troupe's marker. */
 export function isUsedByKubelet(root: string): boolean {
   const pods = namesIn(path.join(root, 'pods')).map((name) => path.join(root, 'pods', name));
   const unmarked = pods.filter((pod) => ownerOf(pod) === undefined).slice(0, PODS_CHECKED_MAX);
@@ -91,37 +93,13 @@ export function isUsedByKubelet(root: string): boolean {
   return unmarked.flatMap(children).flatMap(children).some(isFile);
 }
 
-/**
- * Removes the files that the agent with this data directory wrote, and links of earlier releases whose container is
- * gone. Without `owner`, removes only those links.
- */
-export function removeCollectorFiles(root: string, owner?: string): void {
-  const pods = path.join(root, 'pods');
-  const own = namesIn(pods)
-    .map((name) => path.join(pods, name))
-    .filter((pod) => owner && ownerOf(pod) === owner);
-  for (const link of namesIn(path.join(root, 'containers')).map((name) => path.join(root, 'containers', name))) {
-    const file = targetOf(link);
-    if (!file?.startsWith(`${pods}/`)) continue;
-    const [engineFile, pod] = [targetOf(file), path.dirname(path.dirname(file))];
-    const isDead = engineFile?.endsWith('-json.log') && namesIn(path.dirname(engineFile)).length === 0;
-    if (isDead || own.includes(pod)) rmSync(link, { force: true });
-    if (!isDead) continue;
-    rmSync(file, { force: true });
-    for (const directory of [path.dirname(file), pod])
-      if (namesIn(directory).length === 0) rmSync(directory, { recursive: true, force: true });
-  }
+/** Removes the files that the agent with this data directory wrote, and the links whose container is gone. */
+export function removeCollectorFiles(root: string, owner: string): void {
+  removeDeadEngineLinks(root);
+  const pods = namesIn(path.join(root, 'pods')).map((name) => path.join(root, 'pods', name));
+  const own = pods.filter((pod) => ownerOf(pod) === owner);
+  for (const { link, pod } of containerLinksIn(root)) if (own.includes(pod)) rmSync(link, { force: true });
   for (const pod of own) rmSync(pod, { recursive: true, force: true });
 }
 
-function orUndefined<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
-}
-
-const namesIn = (directory: string): string[] => orUndefined(() => readdirSync(directory)) ?? [];
-const targetOf = (link: string) => orUndefined(() => readlinkSync(link));
 const ownerOf = (pod: string) => orUndefined(() => readFileSync(path.join(pod, MARKER), 'utf8'));

@@ -1,10 +1,11 @@
 /** The entry point of the thread that runs a node's log archive. ../thread-archive.ts starts and calls it. */
 import { statfsSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
+import { removeDeadEngineLinks } from '../../../../migrations/readers/features/logs/archive/store/engine-links.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { ArchiveCall, ArchiveMessage, ArchiveSettings } from '../thread-archive.js';
-import { CollectorFiles, isUsedByKubelet, removeCollectorFiles } from './collector-files.js';
+import { CollectorFiles, isUsedByKubelet } from './collector-files.js';
 import { DiskArchive } from './disk-archive.js';
 
 const BUDGET_BYTES_MAX = 1024 ** 3;
@@ -37,7 +38,7 @@ function openCollectorFiles([wanted, spare]: readonly [string, string]): Collect
       text: `Another kubelet writes its logs to ${wanted}/pods, so Troupe's container logs are in ${spare}.`,
     });
   try {
-    removeCollectorFiles(root);
+    removeDeadEngineLinks(root);
   } catch (error) {
     warn('failed to remove old links to container logs', error as Error);
   }

@@ -1,10 +1,11 @@
 /** Tests the callers of the parsers in schemas/go. test/reference/oracle compares the parsers themselves with Go's. */
 import test from 'ava';
+import { findStoredTimeZoneError } from '../../../../migrations/readers/schemas/kinds/batch/stored-time-zone.js';
 import { patchedObject } from '../../../../actors/resources/update.js';
 import { parseRequestUrl } from '../../../../runtime/services/request-url.js';
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { timeZoneNames } from '../../../../schemas/go/time-zones.js';
-import { findStoredTimeZoneError, findTimeZoneError } from '../../../../schemas/kinds/batch/time-zone.js';
+import { findTimeZoneError } from '../../../../schemas/kinds/batch/time-zone.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { parseLabelSelector } from '../../../../schemas/meta/label-selector.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';

@@ -1,6 +1,7 @@
 import test from 'ava';
+import { toStartRecord } from '../../../../../migrations/readers/cli/commands/up/start-record.js';
 import { parseFlagValues } from '../../../../../cli/commands/up/flag-values.js';
-import { NO_START, planStart, toStartRecord } from '../../../../../cli/commands/up/kept-settings.js';
+import { NO_START, planStart } from '../../../../../cli/commands/up/kept-settings.js';
 
 const flagsOf = (line: string) => parseFlagValues(line.split(' '), '/home');
 

@@ -1,13 +1,10 @@
 import test from 'ava';
+import { withoutMarks } from '../../../../../migrations/readers/features/federation/controller/sites/without-marks.js';
 import type { HubViews } from '../../../../../features/federation/controller/hub-views.js';
 import { addressOf } from '../../../../../features/federation/controller/objects/object-id.js';
 import { type Rendered, Renderer } from '../../../../../features/federation/controller/objects/renderer.js';
 import { referencesIn } from '../../../../../features/federation/controller/objects/references.js';
-import {
-  isMarked,
-  withConfigMarks,
-  withoutMarks,
-} from '../../../../../features/federation/controller/sites/config-marks.js';
+import { isMarked, withConfigMarks } from '../../../../../features/federation/controller/sites/config-marks.js';
 import { kindByType, kinds } from '../../../../../schemas/kind-registry.js';
 
 const pod = {

@@ -3,12 +3,12 @@
  * upgrade would otherwise start missed runs. The time is the creation time of the controller's ServiceAccount, which
  * also exists in Kubernetes and is created at the controller's first start.
  */
-import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
-import type { View } from '../../../../runtime/views/view.js';
-import { type CronJob, keyOf } from '../../../../schemas/meta/object.js';
-import { parseTime } from '../../../../schemas/meta/time.js';
-import { isAlreadyExists } from '../../write-errors.js';
+import type { ResourceClient } from '../../../../../../runtime/writes/resource-client.js';
+import type { ControllerContext } from '../../../../../../runtime/reconcile/controller.js';
+import type { View } from '../../../../../../runtime/views/view.js';
+import { type CronJob, keyOf } from '../../../../../../schemas/meta/object.js';
+import { parseTime } from '../../../../../../schemas/meta/time.js';
+import { isAlreadyExists } from '../../../../../../actors/controllers/write-errors.js';
 
 const NAMESPACE = 'kube-system';
 

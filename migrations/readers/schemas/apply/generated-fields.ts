@@ -2,11 +2,11 @@
  * Release 0.2.0 and earlier recorded fields that the server generates as their creator's. A move to server-side apply
  * hands such fields to the applier, whose next apply would remove them. So writes take them out of managedFields.
  */
-import type { KubeObject } from '../meta/object.js';
-import { difference, EMPTY, type FieldSet, isEmpty, setOfPath, union } from './field-set.js';
-import { lastApplied } from './last-applied.js';
-import type { ManagedEntry } from './managed-fields.js';
-import { fieldElement } from './path-element.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { difference, EMPTY, type FieldSet, isEmpty, setOfPath, union } from '../../../../schemas/apply/field-set.js';
+import { lastApplied } from '../../../../schemas/apply/last-applied.js';
+import type { ManagedEntry } from '../../../../schemas/apply/managed-fields.js';
+import { fieldElement } from '../../../../schemas/apply/path-element.js';
 
 interface GeneratedFields {
   /** An entry that has all of these fields was recorded after the server had generated them. */

@@ -1,0 +1,21 @@
+import { parseFlagValues } from '../../../../../cli/commands/up/flag-values.js';
+import { settingsAmong, type StartRecord } from '../../../../../cli/commands/up/kept-settings.js';
+import type { LastStart } from '../../../../../server/process/last-start.js';
+
+/** Also reads the record of release 0.2.0, which has only the arguments. */
+export function toStartRecord({ cwd, args, typed, settings, pending = {} }: LastStart): StartRecord {
+  const flags = parseFlagValues(args, cwd);
+  const own = typed ?? parseFlagValues(withoutConfigKeys(args), cwd);
+  return { flags, typed: own, settings: settings ?? settingsAmong(flags, own), pending };
+}
+
+/**
+ * The file's keys precede the command line, each as one word. A typed flag of that form before `--config` cannot be
+ * told from them, and counts as a key.
+ */
+function withoutConfigKeys(args: readonly string[]): readonly string[] {
+  const isConfig = (word: string): boolean => /^--config(=|$)/.test(word);
+  if (!args.some(isConfig)) return args;
+  const hasSeparateValue = (at: number): boolean => args[at + 1]?.startsWith('-') === false;
+  return args.slice(args.findIndex((word, at) => at > 0 && (isConfig(word) || hasSeparateValue(at))));
+}
