@@ -19,6 +19,7 @@ const bundled = [
   'actors',
   'admission',
   'bus',
+  'chaos',
   'cli',
   'client',
   'compose',

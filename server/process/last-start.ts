@@ -9,7 +9,7 @@ import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 import { LAST_START_FILE } from './machine-directories.js';
 
-/** `toStartRecord` completes the optional fields, which cli/commands/up/kept-settings.ts describes. */
+/** `toStartRecord` completes the optional fields, which cli/flags/up/kept-settings.ts describes. */
 export interface LastStart {
   readonly cwd: string;
   /** Includes the keys of the configuration file, and the kept flags. */

@@ -1,13 +1,9 @@
 /** Defines `troupe addon`. */
 import { type Command, Option } from 'commander';
-import { durationParser } from '../../flags/duration-flag.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
-
-/** Longer than Helm's own 5 minutes, so that Helm's error is shown. */
-export const timeoutOption = () =>
-  new Option('--timeout <duration>', 'How long to wait').argParser(durationParser()).default(600_000, '10m');
+import { timeoutOption } from '../../flags/timeout-flag.js';
 
 export function addAddon(program: Command): void {
   const addon = program

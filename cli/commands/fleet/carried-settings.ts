@@ -1,5 +1,5 @@
 /** Decides which settings of a cluster of `troupe up` the fleet of `init --from` keeps. */
-import { toStartRecord } from '../../../migrations/readers/cli/commands/up/start-record.js';
+import { toStartRecord } from '../../../migrations/readers/cli/flags/up/start-record.js';
 import type { InitOptions } from '../../../fleet/install/init.js';
 import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { checkSettings } from '../../../fleet/settings/check-settings.js';
@@ -7,10 +7,10 @@ import { embedFiles } from '../../../fleet/settings/setting-files.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { findSettingsPluginProblem } from '../../../server/flags/network-plugin-flags.js';
 import { readLastStart } from '../../../server/process/last-start.js';
-import { hasLifetime } from '../up/flag-lifetimes.js';
-import { describeFlags, pickFlags } from '../up/flag-values.js';
-import { NO_START, withoutContradicted } from '../up/kept-settings.js';
-import { readMachineSettings } from '../up/machine-settings.js';
+import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
+import { describeFlags, pickFlags } from '../../flags/up/flag-values.js';
+import { NO_START, withoutContradicted } from '../../flags/up/kept-settings.js';
+import { readMachineSettings } from '../../flags/up/machine-settings.js';
 
 /** The migration itself deals with these, or they describe only a single process. */
 const NOT_MENTIONED = ['--api', '--authorization-mode', '--dashboard-port', '--node-shapes', '--nodes', '--runtime'];

@@ -1,14 +1,15 @@
 /** Adds the cluster's settings to the flags of one start of `troupe up`, and records them for the next. */
-import { toStartRecord } from '../../../migrations/readers/cli/commands/up/start-record.js';
+import { toStartRecord } from '../../../migrations/readers/cli/flags/up/start-record.js';
 import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { readLastStart, saveLastStart } from '../../../server/process/last-start.js';
-import { hasLifetime } from './flag-lifetimes.js';
-import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from './flag-values.js';
-import { NO_START, planStart, type StartPlan, type StartRecord } from './kept-settings.js';
-import { readMachineSettings } from './machine-settings.js';
-import type { UpOptions, UpRequest } from './up.js';
+import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
+import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from '../../flags/up/flag-values.js';
+import { NO_START, planStart, type StartPlan, type StartRecord } from '../../flags/up/kept-settings.js';
+import { readMachineSettings } from '../../flags/up/machine-settings.js';
+import type { UpOptions } from '../../flags/up/up-options.js';
+import type { UpRequest } from './up.js';
 
 export class StartSettings {
   readonly #last: StartRecord;
