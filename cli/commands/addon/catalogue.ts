@@ -1,11 +1,11 @@
-/** The add-ons that `troupe addon` offers. `check:addons` or `check:acme` must install an entry's chart. */
+/** The add-ons that `troupe addon` offers. The check `addons` or `acme` must install an entry's chart. */
 import type { ApiObject } from '../../../client/session.js';
 
 export interface Addon {
   /** Also the name of the chart, of the release and of the HelmChart. */
   readonly name: string;
   readonly description: string;
-  /** The project's own repository, which earlier releases wrote into the HelmChart. */
+  /** The project's own repository, which an upgrade replaces with the pinned archive. */
   readonly repo: string;
   /** The archive's URL. One in a Git repository names a commit, because projects have rewritten archives there. */
   readonly archiveUrl: string;

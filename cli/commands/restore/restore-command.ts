@@ -1,7 +1,7 @@
 /** Defines `troupe restore`. */
 import { type Command, Option } from 'commander';
+import { durationParser } from '../../flags/duration-flag.js';
 import { examples } from '../../../server/process/command-line.js';
-import { durationMs } from '../../../server/process/durations.js';
 import { atOption, snapshotOption, withCredentialFlags } from '../../flags/backup-flags.js';
 import { withSetupFlags, withVirtualIpFlags } from '../../flags/machine-flags.js';
 import { restoreNamespaceOr, withNamespaceFlags } from './namespace-flags.js';
@@ -37,7 +37,7 @@ export function addRestore(program: Command): void {
         '--wait-for-workers <duration>',
         'How long workers get to reconnect before their volumes are restored on this machine',
       )
-        .argParser(durationMs)
+        .argParser(durationParser({ minMs: 0 }))
         .default(300_000, '5m')
         .conflicts('skipWorkerVolumes'),
     )

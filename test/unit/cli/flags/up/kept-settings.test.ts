@@ -1,6 +1,7 @@
 import test from 'ava';
+import { toStartRecord } from '../../../../../migrations/readers/cli/flags/up/start-record.js';
 import { parseFlagValues } from '../../../../../cli/flags/up/flag-values.js';
-import { NO_START, planStart, toStartRecord } from '../../../../../cli/flags/up/kept-settings.js';
+import { NO_START, planStart } from '../../../../../cli/flags/up/kept-settings.js';
 
 const flagsOf = (line: string) => parseFlagValues(line.split(' '), '/home');
 
