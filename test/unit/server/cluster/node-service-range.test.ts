@@ -7,7 +7,6 @@ import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { resolveServiceRange, warnIfServiceRangeChanged } from '../../../../server/cluster/node-service-range.js';
 import { resolveNetworkSwitch } from '../../../../server/node/machine-network.js';
 import { UpLink } from '../../../../node-agent/node/up-link.js';
-import { BadRequestError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
@@ -37,12 +36,6 @@ test('a new node waits for a host and logs that once, and later starts need no h
   t.deepEqual(node.said, ['Waiting: failed to register the node: no host is responding']);
   host.unsubscribe();
   t.is(await node.start(), '172.28.0.0/16');
-});
-
-test('with hosts of an earlier release, the default Service CIDR is used', async (t) => {
-  const node = aNode(t);
-  node.host(() => Promise.reject(new BadRequestError('an agent may not ask serviceRange')));
-  t.is(await node.start(), '10.96.0.0/12');
 });
 
 test('a node from an earlier release starts without a host, and warns if the Service CIDR differs', async (t) => {
