@@ -300,11 +300,16 @@ story('a move does not part a pod from its other data on the node', async (t, ri
 
 story('an outdated node gets no job, and its backups, restores and moves fail until it is upgraded', async (t, rig) => {
   const node = rig.nodeOf('data');
-  const reportVersion = (version: string) =>
-    rig.write('PATCH', `/api/v1/nodes/${node}/status`, {
-      status: { nodeInfo: { kubeletVersion: `v1.37.0+troupe.${version}` } },
-    });
-  await reportVersion('0.2.0');
+  const machine = rig.cluster.machines.get(node)!;
+  const restartAs = async (version: string): Promise<void> => {
+    machine.version = `v1.37.0+troupe.${version}`;
+    machine.crashAgent();
+    machine.startAgent();
+    await rig.until('the node reports its version', () =>
+      rig.all('nodes').some(({ status }) => status.nodeInfo.kubeletVersion === machine.version),
+    );
+  };
+  await restartAs('0.2.0');
   rig.nodes.jobs.length = 0;
   const refusal = new RegExp(`^Failed: .*node ${node} runs a version of Troupe older than .*: upgrade the node`);
   t.regex(await backUp(rig), refusal);
@@ -315,6 +320,6 @@ story('an outdated node gets no job, and its backups, restores and moves fail un
     [],
   );
   t.is(rig.own('volumebackups', 'default/data')!['status'].result, 'Failed');
-  await reportVersion(OLDEST_PEER);
+  await restartAs(OLDEST_PEER);
   t.regex(await backUp(rig), /^Complete/);
 });

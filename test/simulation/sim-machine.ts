@@ -54,6 +54,8 @@ export class SimMachine {
   claimHostOf: ((agent: SimProcess) => ClaimHost) | undefined;
   /** No Job container fails during recovery, because the backoff after another failure might outlast that phase. */
   isCalm = false;
+  /** The `kubeletVersion` that the agent reports from its next start, if it is not that of this release. */
+  version: string | undefined;
   #agentLife: SimProcess | undefined;
   #agent: NodeAgent | undefined;
   #lives = 0;
@@ -129,6 +131,7 @@ export class SimMachine {
       logger: loggerOf(life),
       loadHousekeeping: async (agent) => this.#careOf(agent),
       options: {
+        version: this.version,
         podsMax: machinePodsMax,
         capacity: { 'ephemeral-storage': String(diskBytes) },
         apiService: { host: '10.96.0.1', port: 443 },
