@@ -1,5 +1,6 @@
 /** Lists the machines, each with the verdict on its loss. */
-import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
+import { hasCode } from '../../client/server-error.js';
 import { lossOf } from '../../schemas/fleet/fleet-health.js';
 import { summarizeMachine } from '../../schemas/fleet/machine-listing.js';
 import type { MachineList, MachineSummary } from '../../schemas/fleet/machine-summary.js';
@@ -32,12 +33,12 @@ function isOwnCluster(machines: readonly MachineSummary[], directory: FleetDirec
   return machines.some(({ name, address }) => name === own?.name && address === own.address);
 }
 
-/** Older servers lack the path, and older roles allow only the Secrets that hold the records. */
+/** A role may allow only the Secrets that hold the records. */
 async function readFromApi(client: ClusterClient): Promise<readonly MachineSummary[]> {
   try {
     return (await client.get<MachineList>('/troupe/v1/machines')).machines;
   } catch (error) {
-    if (!(error instanceof ServerError && [403, 404].includes(error.status.code ?? 0))) throw error;
+    if (!hasCode(error, 403)) throw error;
     const { value: machines } = await new FleetRecords(client).machines();
     const items = await client.list<Node>('/api/v1/nodes');
     const nodes = new Map(items.map((node) => [node.metadata.name, node]));

@@ -1,7 +1,6 @@
 /** `troupe cluster`: grows and shrinks a distributed cluster on this machine. */
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { findCluster } from '../../../client/find-cluster.js';
-import { ignoring } from '../../../client/server-error.js';
 import type { MembershipChange, MembershipResult } from '../../../fleet/distributed/membership.js';
 import { type DistributedStatus, readStatus } from '../../../fleet/distributed/status-file.js';
 import { requestChange } from '../../../fleet/distributed/supervisor-bus.js';
@@ -114,7 +113,7 @@ function assertReachable(name: string, { parts, faults }: Cluster): void {
 async function deleteClaims(claims: readonly string[], node: string, client: ClusterClient): Promise<void> {
   for (const claim of claims) {
     const [namespace, name] = claim.split('/');
-    await client.json('DELETE', `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`).catch(ignoring(404));
+    await client.remove(`/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`);
   }
   // Only the node's agent can release the volumes. A retained one stays.
   await pollUntil(
