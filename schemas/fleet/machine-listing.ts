@@ -1,4 +1,5 @@
 /** Orders and summarizes machine records. Pure. */
+import { isOutdatedNode } from '../kinds/core/outdated-node.js';
 import type { Node } from '../meta/object.js';
 import { isMachineRecord, type MachineRecord } from './machine-record.js';
 import type { MachineSummary } from './machine-summary.js';
@@ -20,6 +21,7 @@ export function summarizeMachine(machine: MachineRecord, nodeOf: (name: string) 
     address: address ?? nonVoting?.address ?? internal ?? '<unknown>',
     node: ready === 'True' ? 'Ready' : node ? 'NotReady' : '<none>',
     version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
+    ...(isOutdatedNode(node?.status) && { isOutdated: true }),
     since,
     site,
     publicEndpoint,

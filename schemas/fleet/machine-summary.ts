@@ -10,6 +10,8 @@ export interface MachineSummary {
   /** The state of the machine's Node. */
   readonly node: 'Ready' | 'NotReady' | '<none>';
   readonly version: string;
+  /** Set if the control plane no longer supports that version. */
+  readonly isOutdated?: true;
   /** When the machine joined, in RFC 3339 format. */
   readonly since: string;
   readonly site?: string | undefined;

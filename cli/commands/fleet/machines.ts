@@ -37,8 +37,8 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
   ];
   const lines = columnsOf([
     withOptional(['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'], 'SITE', 'LOSS'),
-    ...rows.map(({ name, role, address, node, version, since, site, loss }) =>
-      withOptional([name, role, address, node, version, since], site, loss?.verdict),
+    ...rows.map(({ name, role, address, node, version, isOutdated, since, site, loss }) =>
+      withOptional([name, role, address, isOutdated ? `${node},Outdated` : node, version, since], site, loss?.verdict),
     ),
   ]);
   stdout.lines(lines);

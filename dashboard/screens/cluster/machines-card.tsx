@@ -20,17 +20,15 @@ const ROLES: Readonly<Record<MachineSummary['role'], string>> = {
 
 const known = (text: string | undefined): string => (!text || text === '<unknown>' ? '–' : text);
 
+function nodeStateOf({ node, isOutdated }: MachineSummary): ReactElement {
+  if (node === '<none>') return <Status tone="warning">Not registered</Status>;
+  if (node === 'Ready' && isOutdated) return <Status tone="error">Outdated</Status>;
+  return <Status tone={node === 'Ready' ? 'ok' : 'error'}>{node}</Status>;
+}
+
 const columns: readonly Column<MachineSummary>[] = [
   { header: 'Name', cell: ({ name }) => name },
-  {
-    header: 'Node',
-    cell: ({ node }) =>
-      node === '<none>' ? (
-        <Status tone="warning">Not registered</Status>
-      ) : (
-        <Status tone={node === 'Ready' ? 'ok' : 'error'}>{node}</Status>
-      ),
-  },
+  { header: 'Node', cell: nodeStateOf },
   { header: 'Role', cell: ({ role }) => ROLES[role] },
   { header: 'Address', wide: true, cell: ({ address }) => known(address) },
   { header: 'Site', wide: true, cell: ({ site }) => known(site) },

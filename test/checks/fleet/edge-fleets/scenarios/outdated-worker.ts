@@ -116,6 +116,7 @@ export const scenario: EdgeScenario = {
       for (const name of names)
         await eventually(async () => assert.match((await findMark(hub, name)) ?? '', /troupe upgrade workers start/));
       await waitUntilReady(hub, ...names.map((name) => `node/${name}`));
+      assert.match(await mustRunOn(hub, 'machines'), /^m2 .* Ready,Outdated /m);
       await assertKept();
     });
     await progress.step('an outdated machine may not join', async () => {
