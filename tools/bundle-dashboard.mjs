@@ -12,7 +12,7 @@ const outdir = path.join(path.resolve(process.argv[2] ?? path.join(root, 'build'
 const assets = path.join(outdir, 'assets');
 const entryPoint = 'dashboard/main.tsx';
 
-const target = ['chrome120', 'firefox121', 'safari17.2'];
+const target = ['chrome121', 'firefox121', 'safari17.2'];
 
 /** Lets the code of the stack commands run in a browser. */
 const substitutes = {

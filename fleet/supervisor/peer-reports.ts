@@ -36,10 +36,7 @@ export function applyCaCertificate(directory: FleetDirectory, { authorityPem }: 
   return isBetter;
 }
 
-/**
- * Whether a control-plane node's report may be older than what a worker has. A tie goes
- * to the first control-plane node.
- */
+/** Whether a control-plane node's report may be older than what a worker has. A tie goes to the first such node. */
 export function isOutdated(theirs: Fleet, ours: Fleet): boolean {
   const difference = eraOf(theirs) - eraOf(ours) || (theirs.revision ?? 0) - (ours.revision ?? 0);
   return difference < 0 || (difference === 0 && theirs.machine !== ours.controlMachines[0]?.name);

@@ -30,8 +30,8 @@ export interface PersistedMachine extends PersistedSettings {
 }
 
 /**
- * The settings of the last start. Absent for a standalone agent. The log archive's
- * limits are among them so that omitting a flag deletes no logs.
+ * The settings of the last start. Absent for a standalone agent. The log archive's limits are among them so that
+ * omitting a flag deletes no logs.
  */
 export interface PersistedSettings extends LogArchiveFlags {
   readonly apiHost?: string;

@@ -40,11 +40,15 @@ const GUESSED = [
   'stop',
 ];
 
+/** A word that is near a shorter one, as `shop` is near `show`, is more likely a name than a slip. */
+const LONG_GUESSED = GUESSED.filter((word) => word.length > 5);
+
 /** Throws if the name may be a mistyped command, which would write all secrets to a file. */
 export function checkFileName(name: string, commands: readonly string[]): void {
   const word = name.toLowerCase();
-  const meant = /^[a-z-]+$/.test(word) ? nearestWord(word, commands) : undefined;
-  if (!meant && !GUESSED.includes(word)) return;
+  if (!/^[a-z-]+$/.test(word)) return;
+  const meant = nearestWord(word, commands);
+  if (!meant && !GUESSED.includes(word) && !nearestWord(word, LONG_GUESSED)) return;
   throw new Error(
     `"${name}" is not a command: see \`troupe backup ${meant ?? '--help'}\`, or write ./${name} for a file of that name`,
   );

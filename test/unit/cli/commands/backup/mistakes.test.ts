@@ -10,8 +10,8 @@ import type { VolumeSnapshot } from '../../../../../schemas/backups/volume-backu
 test('a mistyped command is not taken for a file', (t) => {
   const check = (name: string) => checkFileName(name, ['list', 'now', 'verify']);
   t.throws(() => check('lsit'), { message: /troupe backup list.*\.\/lsit/ });
-  for (const name of ['status', 'Prune']) t.throws(() => check(name), { message: /troupe backup --help/ });
-  for (const name of ['./verify', './status', 'monday', 'list1']) t.notThrows(() => check(name));
+  for (const name of ['status', 'Prune', 'statsu']) t.throws(() => check(name), { message: /troupe backup --help/ });
+  for (const name of ['./verify', './status', 'monday', 'list1', 'shop']) t.notThrows(() => check(name));
 });
 
 test('verification reports listed snapshots that the target lacks', async (t) => {
