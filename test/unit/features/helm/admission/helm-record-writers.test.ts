@@ -1,6 +1,6 @@
 import test from 'ava';
 import { helmRecordWriters } from '../../../../../features/helm/admission/helm-record-writers.js';
-import { formatWriters, HELM_WRITERS } from '../../../../../schemas/helm/record-writers.js';
+import { formatWriters, HELM_WRITERS, UNKNOWN_WRITER } from '../../../../../schemas/helm/record-writers.js';
 
 const recordBy = (...names: string[]) => ({
   metadata: {
@@ -24,4 +24,9 @@ test('a mistyped acceptance changes nothing, and gets a warning', async (t) => {
   const mistyped = { metadata: { ...recordBy().metadata, annotations: { [HELM_WRITERS]: 'acept' } } };
   t.like(await secondRound(mistyped, recordBy('bob'), warnings), recordBy('bob'));
   t.deepEqual(warnings, ['helm.troupe.dev/writers can only be set to "accept"']);
+});
+
+test('a stored record that names no writer keeps an unknown one when it is changed', async (t) => {
+  const stored = { metadata: { labels: { owner: 'helm' } } };
+  t.like(await secondRound({ ...stored, data: { release: '' } }, stored), recordBy(UNKNOWN_WRITER.name, 'jane'));
 });

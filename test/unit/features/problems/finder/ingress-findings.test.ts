@@ -35,6 +35,12 @@ test('Ingresses without their Service, port, host or certificate are problems, a
   await controlPlane.ensure([
     { apiVersion: 'v1', kind: 'Service', metadata: named('web'), spec: { ports: [{ name: 'http', port: 80 }] } },
     { apiVersion: 'v1', kind: 'Secret', metadata: named('issued') },
+    {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'IngressClass',
+      metadata: { name: 'a' },
+      spec: { controller: 'a.b/c' },
+    },
     anIngress('api', { host: 'first', path: '/api' }),
     anIngress('first', { metadata: ofStack, port: { name: 'http' } }),
     anIngress('second', { metadata: ofStack, host: 'first' }),
