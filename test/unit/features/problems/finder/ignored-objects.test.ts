@@ -2,7 +2,6 @@ import test, { type ExecutionContext } from 'ava';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { policyAnnotation } from '../../../../../networking/policies/enforcement.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { startStage } from '../../../../harness/stage/stage.js';
 
@@ -15,7 +14,7 @@ async function aCluster(t: ExecutionContext) {
   t.teardown(() => controlPlane.stop());
   const later = Object.assign(new ManualClock(), { now: () => clock.now() + 60_000 });
   const kinds = container.resolve(KindCatalog);
-  return async (...objects: KubeObject[]): Promise<string[]> => {
+  return async (...objects: Parameters<typeof controlPlane.ensure>[0]): Promise<string[]> => {
     await controlPlane.ensure(objects);
     const finder = new ProblemFinder({ caches: controlPlane.caches, kinds, clock: later });
     const { problems } = await finder.find({ namespace: 'default', mayList: async () => true });
