@@ -40,12 +40,17 @@ export async function assertNoOtherDrained(name: string, options: MachinesOption
 
 /** Resolves when the cluster no longer depends on the node. Idempotent. */
 export async function handOver(name: string, options: GuardOptions, cause: LeaveCause = 'drain'): Promise<void> {
-  await assertNoOtherDrained(name, options);
-  await assertOthersSuffice(name, options);
+  await assertMayHandOver(name, options);
   await leaveOrRevert(name, {
     setLeaving: (isLeaving) => withCluster(options, (records) => setLeaving(name, isLeaving, records, cause)),
     waitForTakeover: () => waitForTakeover(name, new FleetDirectory(options.fleet)),
   });
+}
+
+/** Throws if the cluster cannot do without the node. Changes nothing. */
+export async function assertMayHandOver(name: string, options: GuardOptions): Promise<void> {
+  await assertNoOtherDrained(name, options);
+  await assertOthersSuffice(name, options);
 }
 
 interface HandoverSteps {

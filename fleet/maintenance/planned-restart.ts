@@ -11,7 +11,7 @@ import { queryNode } from '../health/query-member-health.js';
 import { restartMachine, waitUntilReady } from '../install/machine-lifecycle.js';
 import { withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { handOver, setLeaving, waitForReplication, waitUntilInService } from './handover.js';
+import { assertMayHandOver, handOver, setLeaving, waitForReplication, waitUntilInService } from './handover.js';
 import type { GuardOptions } from './loss-guard.js';
 
 /** `troupe restart`. */
@@ -20,6 +20,12 @@ export async function restartFleetMachine(options: GuardOptions): Promise<void> 
   const restart = await prepareRestart(directory, options, progress);
   await restart();
   progress.print(`Restarted Troupe on ${directory.read().machine}.`);
+}
+
+/** Throws as `prepareRestart` would, but changes nothing. */
+export async function assertMayRestart(options: GuardOptions): Promise<void> {
+  const fleet = new FleetDirectory(options.fleet).read();
+  if (handsOver(fleet)) await assertMayHandOver(fleet.machine, options);
 }
 
 /**

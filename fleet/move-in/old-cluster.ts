@@ -15,6 +15,7 @@ import { readLayout } from '../../server/distributed/layout.js';
 import { readContainerRecord } from '../../server/node/container/container-record.js';
 import { commandLine, dataFlag, displayPath } from '../../server/process/command-line.js';
 import { type PersistedMachine, readPersistedMachine } from '../../server/node/persisted-machine.js';
+import { wasNetworkOff } from '../../server/node/machine-network.js';
 import { machineName } from '../../server/node/machine.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { isSimulated } from './migration-rewrite.js';
@@ -84,7 +85,7 @@ async function inspectCluster(directory: string, store: LmdbStore): Promise<OldC
     ...oldCluster,
     node: own?.name,
     isEncrypted: false,
-    hasIdlePolicies: policies.length > 0 && (await ignoresNetworkPolicies(store)),
+    hasIdlePolicies: policies.length > 0 && (wasNetworkOff(directory) || (await ignoresNetworkPolicies(store))),
     isOpen: authorizationMode === 'AlwaysAllow',
   };
 }

@@ -10,6 +10,8 @@ import {
 } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import type { Progress } from '../../server/process/progress.js';
+import type { GuardOptions } from '../maintenance/loss-guard.js';
+import { assertMayRestart } from '../maintenance/planned-restart.js';
 import { type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
 import type { InstalledVersions } from '../versions/installed-versions.js';
 import { finishUpgrade } from './finish-upgrade.js';
@@ -33,14 +35,17 @@ export interface StoreState {
 export async function prepareControlPlane(
   { from, to, isBack }: VersionSwitch,
   versions: InstalledVersions,
-  options: StoreOptions,
+  options: StoreOptions & GuardOptions,
   progress: Pick<Progress, 'print'>,
 ): Promise<void> {
   const state = await readStoreState(options).catch(() => undefined);
   const refusal = findSwitchRefusal(versions.releaseOf(from), versions.releaseOf(to), state);
   if (refusal !== undefined) throw new Error(`no changes were made: ${refusal}`);
+  if (isBack || !state || !needsFormatMigration(state.format)) return;
+  // The new format cannot be undone, so an upgrade that would be refused later is refused now.
+  await assertMayRestart(options);
   // The running hosts can switch to the format without a restart. A host of this version could not join them before.
-  if (!isBack && state && needsFormatMigration(state.format)) progress.print((await finishUpgrade(options)).trim());
+  progress.print((await finishUpgrade(options)).trim());
 }
 
 function readStoreState(options: StoreOptions): Promise<StoreState> {

@@ -14,6 +14,7 @@ import type { Records, Step } from './run-steps.js';
 export interface ObjectContext {
   readonly store: Records;
   readonly caches: Pick<ResourceCaches, 'readFromStore' | 'borrow'>;
+  /** Its writes skip admission. */
   readonly client: ResourceClient;
 }
 

@@ -13,6 +13,11 @@ const RESOURCE_REQUEST =
 /** Such as `get /metrics`. */
 const PATH_REQUEST = /^([a-z]{1,20}) (\/[\w./-]{0,100})$/;
 
+/** The report lacks the names of objects, and without a name these verbs let a user become anyone. */
+const ESCALATING_VERBS = ['bind', 'escalate', 'impersonate'];
+/** A role would bypass the rule that a node reads only what its own pods need. */
+const NODE_PREFIX = 'system:node:';
+
 type PolicyRule =
   | { readonly apiGroups: readonly string[]; readonly resources: readonly string[]; readonly verbs: readonly string[] }
   | { readonly nonResourceURLs: readonly string[]; readonly verbs: readonly string[] };
@@ -33,11 +38,11 @@ export function formatProposal(denials: readonly ReportedDenial[]): string {
 }
 
 function parseRequest({ who: user, what, why }: ReportedDenial): DeniedRequest | undefined {
-  if (why !== NO_ROLE || user.length > USER_LENGTH_MAX) return undefined;
+  if (why !== NO_ROLE || user.length > USER_LENGTH_MAX || user.startsWith(NODE_PREFIX)) return undefined;
   const [, pathVerb, path] = PATH_REQUEST.exec(what) ?? [];
   if (pathVerb && path) return { user, namespace: undefined, rule: { nonResourceURLs: [path], verbs: [pathVerb] } };
   const [, verb, resource, group = '', subresource = '', namespace] = RESOURCE_REQUEST.exec(what) ?? [];
-  if (!verb || !resource) return undefined;
+  if (!verb || !resource || ESCALATING_VERBS.includes(verb)) return undefined;
   return { user, namespace, rule: { apiGroups: [group], resources: [resource + subresource], verbs: [verb] } };
 }
 

@@ -11,7 +11,7 @@ const RUNNING_FORMAT_MIN = 4;
 export interface SharedStoreContext {
   readonly store: Records;
   /** Opens a connection for `work` only. */
-  withFormat(work: (format: Pick<ClusterFormat, 'upgradeTo'>) => Promise<void>): Promise<void>;
+  withFormat(work: (format: Pick<ClusterFormat, 'inUse' | 'upgradeTo'>) => Promise<void>): Promise<void>;
 }
 
 export const needsFormatMigration = (format: number): boolean => format < RUNNING_FORMAT_MIN;
@@ -19,7 +19,10 @@ export const needsFormatMigration = (format: number): boolean => format < RUNNIN
 /** Call it only while no host runs on an earlier format. */
 export const raiseStorageFormat: Step<SharedStoreContext> = {
   name: 'storage-format-4',
-  run: ({ withFormat }) => withFormat((format) => format.upgradeTo(RUNNING_FORMAT_MIN)),
+  run: ({ withFormat }) =>
+    withFormat(async (format) => {
+      if (needsFormatMigration(await format.inUse())) await format.upgradeTo(RUNNING_FORMAT_MIN);
+    }),
 };
 
 /** For a command that would misread such a cluster. `finish` is the command line that ends its upgrade. */

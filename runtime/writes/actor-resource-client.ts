@@ -18,7 +18,7 @@ import { formatTime } from '../../schemas/meta/time.js';
 import { UnservedTypeError } from '../kinds/unserved-type-error.js';
 import type { ResourceCache } from '../views/resource-cache.js';
 import {
-  type Admission,
+  Admission,
   hasOnlyMutatingPlugins,
   isIgnoredByAll,
   NO_PLUGINS,
@@ -68,6 +68,10 @@ export class ActorResourceClient extends ResourceClient {
 
   as(originator: Originator, seen?: RevisionsSeen): ActorResourceClient {
     return new ActorResourceClient(this.deps, originator, seen);
+  }
+
+  withoutAdmission(): ActorResourceClient {
+    return new ActorResourceClient({ ...this.deps, admission: new Admission([]) }, this.originator, this.seen);
   }
 
   by(decorate: (asks: Asks) => Asks, version?: ServedVersion): ActorResourceClient {

@@ -231,7 +231,12 @@ export async function startHostProcess(
   chaos?.openHost(admin.faults);
   context.cleanups.push(() => clusterHost.leave());
   // This also loads the namespaces, whose UIDs archived Events carry.
-  const migration = new ObjectMigration({ ...context, store, caches, client });
+  const migration = new ObjectMigration({
+    ...context,
+    store,
+    caches,
+    client: container.resolve(ComponentClients).clientForMigrations(),
+  });
   void migration.start();
   context.cleanups.push(() => migration.stop());
   addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);

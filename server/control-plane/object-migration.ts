@@ -25,7 +25,7 @@ export class ObjectMigration {
 
   constructor(private readonly deps: ObjectMigrationDependencies) {}
 
-  /** Retries until it succeeds or is stopped, because a webhook can refuse a write for any time. Never rejects. */
+  /** Retries until it succeeds or is stopped, because the store can refuse writes for any time. Never rejects. */
   async start(): Promise<void> {
     await this.#retry('failed to migrate the stored objects', async () => {
       await runSteps(objectSteps, this.deps);

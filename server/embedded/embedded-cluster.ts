@@ -273,7 +273,12 @@ async function startComponents(
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
   for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(facts.process);
   const notice = openAccessWarning(authorization);
-  const migration = new ObjectMigration({ ...context, store, caches, client });
+  const migration = new ObjectMigration({
+    ...context,
+    store,
+    caches,
+    client: controlPlane.clients.clientForMigrations(),
+  });
   void migration.start();
   cleanups.push(() => migration.stop());
   const settled = Promise.all([defaults, controllers.promise]);

@@ -270,6 +270,8 @@ export function persistDriver(dataDirectory: string, driver: ServiceDriver): voi
   if (persisted) persist(dataDirectory, { ...persisted, driver });
 }
 
+export const wasNetworkOff = (dataDirectory: string): boolean => readPersisted(dataDirectory)?.network === 'off';
+
 function readPersisted(dataDirectory: string): PersistedNetwork | undefined {
   return tryReadJson(path.join(dataDirectory, networkFile));
 }

@@ -29,7 +29,15 @@ export class ComponentClients {
 
   /** The client's writes appear in the audit log, if there is one. */
   clientOf(originator: Originator, seen?: RevisionsSeen): ResourceClient {
-    const audited = this.ports.auditedClient?.(originator, (other) => this.unaudited.as(other, seen), this.kinds);
-    return audited ?? this.unaudited.as(originator, seen);
+    return this.#audited(originator, (other) => this.unaudited.as(other, seen));
+  }
+
+  /** Skips admission, so that no stored webhook, policy or quota can hold up a migration. */
+  clientForMigrations(): ResourceClient {
+    return this.#audited(systemOriginator('gateway'), (other) => this.unaudited.as(other).withoutAdmission());
+  }
+
+  #audited(originator: Originator, create: (originator: Originator) => ResourceClient): ResourceClient {
+    return this.ports.auditedClient?.(originator, create, this.kinds) ?? create(originator);
   }
 }

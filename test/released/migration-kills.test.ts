@@ -53,10 +53,11 @@ function temporaryDirectory(t: ExecutionContext): string {
 
 async function embeddedStore(root: string, file: string): Promise<ReleasedStore> {
   const [encryptionConfig] = globSync(path.join(root, 'var/lib/*/encryption.yaml'));
-  const { limits, wrap } = await loadEncryption({ encryptionConfig });
+  const encryption = await loadEncryption({ encryptionConfig });
   const directory = path.dirname(path.join(root, file));
   return {
-    open: async (incarnation) => wrap(await LmdbStore.open({ ...ports, directory, incarnation, limits }), ports),
+    open: async (incarnation) =>
+      encryption.wrap(await LmdbStore.open({ ...ports, directory, incarnation, limits: encryption.limits }), ports),
   };
 }
 
@@ -106,7 +107,7 @@ async function migrateUntilKilled(released: ReleasedStore, written: Set<string>)
     );
   };
   const plane = createContainer({ ...ports, incarnation, store, bus: new MemoryBus() }).resolve(ControlPlane);
-  const client = plane.clients.clientFor('gateway');
+  const client = plane.clients.clientForMigrations();
   const objects = new ObjectMigration({ ...ports, store, caches: plane.caches, client });
   async function migrate(): Promise<true> {
     await (released.openFormat ? runSteps(sharedStoreSteps, { store, withFormat }) : runSteps(storeSteps, { store }));

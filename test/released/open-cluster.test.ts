@@ -15,10 +15,37 @@ const RELEASE = '531b6ce';
 const CI = 'system:serviceaccount:shop:ci';
 const PROPOSAL = '/api/v1/namespaces/kube-system/secrets/troupe-proposed-bindings';
 
-/** Adds the ConfigMap that release 0.3.0 writes when it runs on such a cluster. */
-async function recordDenial(data: string): Promise<void> {
+async function storeObject(data: string, type: string, key: string, object: object): Promise<void> {
   const ports = { clock: new SystemClock(), turn: new SystemTurn(), incarnation: 'test' };
   const store = await LmdbStore.open({ ...ports, directory: path.join(data, 'store') });
+  const token = (await store.claim(type, [0], 'test')).get(0)!;
+  const bytes = Buffer.from(JSON.stringify(object));
+  await store.commit(type, [{ slot: 0, token, key, expected: 0, write: { kind: 'put', bytes } }]);
+  await store.close();
+}
+
+/** Nobody noticed that its server is gone, because it was never called. */
+function storeDeadWebhook(data: string): Promise<void> {
+  const group = 'admissionregistration.k8s.io';
+  const rule = { apiGroups: [''], apiVersions: ['v1'], scope: '*' };
+  const webhook = {
+    name: 'gone.example.com',
+    clientConfig: { service: { namespace: 'shop', name: 'gone', port: 443 } },
+    rules: [{ ...rule, operations: ['CREATE', 'UPDATE'], resources: ['secrets', 'namespaces'] }],
+    failurePolicy: 'Fail',
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+  };
+  return storeObject(data, `validatingwebhookconfigurations.${group}`, 'gone', {
+    apiVersion: `${group}/v1`,
+    kind: 'ValidatingWebhookConfiguration',
+    metadata: { name: 'gone', uid: 'gone' },
+    webhooks: [webhook],
+  });
+}
+
+/** Adds the ConfigMap that release 0.3.0 writes when it runs on such a cluster. */
+function recordDenial(data: string): Promise<void> {
   const denial = {
     who: CI,
     what: 'list pods in shop',
@@ -29,11 +56,8 @@ async function recordDenial(data: string): Promise<void> {
   const labels = { 'access.troupe.dev/report': 'true' };
   const metadata = { name: 'troupe-access-report', namespace: 'kube-system', uid: 'report', labels };
   const report = JSON.stringify({ since: denial.last, dropped: 0, refusals: [denial] });
-  const bytes = Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { report } }));
-  const token = (await store.claim('configmaps', [0], 'test')).get(0)!;
-  const key = 'kube-system/troupe-access-report';
-  await store.commit('configmaps', [{ slot: 0, token, key, expected: 0, write: { kind: 'put', bytes } }]);
-  await store.close();
+  const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { report } };
+  return storeObject(data, 'configmaps', 'kube-system/troupe-access-report', configMap);
 }
 
 const title = 'a cluster that enforced nothing denies at once, and proposes bindings that grant only what was denied';
@@ -43,6 +67,7 @@ const title = 'a cluster that enforced nothing denies at once, and proposes bind
   t.teardown(() => rmSync(root, { recursive: true, force: true }));
   const data = path.join(root, 'data');
   await recordDenial(data);
+  await storeDeadWebhook(data);
   const as = dayAfterRecording(RELEASE);
   const troupe = await startTroupe(t, { data, nodes: 3, as });
   const api = rawApi(troupe.kubeconfig, { verifyServer: false });
@@ -59,6 +84,10 @@ const title = 'a cluster that enforced nothing denies at once, and proposes bind
   const { stdout } = await runTroupe(['access', 'report', '--kubeconfig', troupe.kubeconfig], as);
   t.regex(stdout, new RegExp(`^${CI} +list pods in shop +no role allows it +3 `, 'm'));
   t.false(await mayCi('list'), 'the proposal grants nothing');
+  const secret = await api('POST', '/api/v1/namespaces/shop/secrets', JSON.stringify({ metadata: { name: 'new' } }));
+  t.regex(secret.body.message, /failed calling webhook "gone.example.com"/);
+  const readAnnotations = async () => (await api('GET', '/api/v1/namespaces/kube-system')).body.metadata.annotations;
+  await until(readAnnotations, (annotations) => annotations?.['access.troupe.dev/enforced'] === 'true');
 
   const { items } = JSON.parse(Buffer.from((await api('GET', PROPOSAL)).body.data.bindings, 'base64').toString());
   for (const item of items) {

@@ -42,7 +42,8 @@ function unenforcedPolicy(policy: KubeObject): Finding {
     reason: 'NetworkPolicyNotEnforced',
     sinceMs: timeOr(policy),
     cause: 'It has no effect on a node whose pod network is off.',
-    advice: 'Start that node with --network on, as root, and recreate its pods.',
+    advice:
+      'Find those nodes and their reasons with the command. A node needs --network on, root, and a container engine that runs as root on the same machine.',
     command: 'troupe network',
     unless: async (lookup, list) => !(await list('nodes')).some(isIgnoringNode) || isForMembers(policy, lookup),
   };

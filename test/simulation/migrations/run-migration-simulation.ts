@@ -19,7 +19,7 @@ export const runMigrationSimulation = (seed: number): Promise<SeedReport> => run
 
 function migrate({ life, store, controlPlane }: SimControlPlane): void {
   const { caches, clients } = controlPlane!;
-  const client = clients.clientFor('gateway');
+  const client = clients.clientForMigrations();
   void new ObjectMigration({ clock: life.clock, logger: loggerOf(life), store: store!, caches, client }).start();
 }
 

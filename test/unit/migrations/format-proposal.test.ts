@@ -32,6 +32,12 @@ test('a request whose words are wildcards is not proposed', (t) => {
   t.deepEqual(itemsOf(...['get *', '* pods', 'get pods.*', 'get /*'].map((what) => denied(CI, what))), []);
 });
 
+test('no role is proposed for a node, or for a verb that would let a user become anyone', (t) => {
+  const roles = 'clusterroles.rbac.authorization.k8s.io';
+  const escalations = ['impersonate users', `bind ${roles}`, `escalate ${roles}`].map((what) => denied(CI, what));
+  t.deepEqual(itemsOf(...escalations, denied('system:node:a', 'get secrets in shop')), []);
+});
+
 test('users with similar names do not share a role', (t) => {
   const [first, , second] = itemsOf(denied('a/b', 'list nodes'), denied('a%b', 'list secrets'));
   t.not(first.metadata.name, second.metadata.name);

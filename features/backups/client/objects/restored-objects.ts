@@ -1,6 +1,7 @@
 /** Decides which objects of a namespace's backup are created again, and in which order. Pure. */
 import { isEphemeral } from '../../../../actors/controllers/storage/claim-note.js';
 import { COPY_OF_ANNOTATION } from '../../../../schemas/federation/site-copies.js';
+import { HELM_WRITERS, isRecord } from '../../../../schemas/helm/record-writers.js';
 import { controllerOf, type KubeObject, type PersistentVolumeClaim } from '../../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../../schemas/meta/pod-phase.js';
 import { podSpecOf } from '../../../../schemas/backups/workload-needs.js';
@@ -120,6 +121,8 @@ function toDraft(stored: KubeObject): KubeObject {
   if (type === CLAIM) spec.dataSource = spec.dataSourceRef = undefined;
   if (type === 'Secret' && draft['type'] === 'kubernetes.io/service-account-token')
     return { ...draft, data: undefined };
+  // Without the annotation, a Helm record would count as the work of the user who restores it.
+  if (type === 'Secret' && isRecord(draft)) draft.metadata.annotations = { [HELM_WRITERS]: '[]', ...annotations };
   if (type === 'Job.batch' && !spec.manualSelector) {
     spec.selector = undefined;
     for (const { metadata } of [draft, spec.template])

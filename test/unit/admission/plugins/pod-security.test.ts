@@ -87,7 +87,7 @@ test('invalid pod-security labels are rejected unless already present, and then 
   t.deepEqual([refused.status, refused.body.message], [422, wrong]);
   // As if it was stored without this plugin.
   const asks = new ObjectAsks(
-    { ...api.stage.controlPlane, random: new SystemRandom(), mayRetransmit: false },
+    { directory: api.stage.controlPlane.directory, random: new SystemRandom(), mayRetransmit: false },
     'system',
   );
   const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'odd', ...labels({ enforce: 'strict' }) } };

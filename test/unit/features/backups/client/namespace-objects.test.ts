@@ -130,3 +130,14 @@ test('an existing namespace keeps its labels, and gets the stricter Pod Security
   t.deepEqual(mergeNamespaceMetadata(strict, pinned), { labels: { ...level, pool: 'b' }, annotations: {} });
   t.like(mergeNamespaceMetadata({}, pinned), pinned);
 });
+
+test('a Helm record that names no writer is restored as such, and another keeps its writers', (t) => {
+  const WRITERS = 'helm.troupe.dev/writers';
+  const aRecord = (name: string, annotations?: object) =>
+    ({ apiVersion: 'v1', kind: 'Secret', metadata: { name, labels: { owner: 'helm' }, annotations } }) as never;
+  const restored = selectRestored([aRecord('old'), aRecord('new', { [WRITERS]: '[{"name":"jane","groups":[]}]' })]);
+  t.deepEqual(
+    restored.map(({ metadata }) => metadata.annotations?.[WRITERS]),
+    ['[]', '[{"name":"jane","groups":[]}]'],
+  );
+});
