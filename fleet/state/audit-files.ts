@@ -11,7 +11,7 @@ export const auditFiles = {
 /** File contents by file name. */
 export type AuditFiles = Readonly<Record<string, string>>;
 
-export const isAuditFlag = (flag: string): boolean => flag.startsWith('--audit-');
+const isAuditFlag = (flag: string): boolean => flag.startsWith('--audit-');
 
 export function parseAuditFiles({ [auditFiles.flags]: lines = '', ...files }: AuditFiles): SettingValues {
   const flags: Record<string, string[]> = {};

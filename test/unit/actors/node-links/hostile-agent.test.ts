@@ -4,7 +4,7 @@ import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { fc } from '../../../harness/fast-check.js';
 import { goodMessages, spoiltMessages } from '../../schemas/messages/up-messages.js';
-import { startLinkStage } from './link-stage.js';
+import { asHolder, startLinkStage } from './link-stage.js';
 
 test('a node-link accepts or rejects any malformed agent message, and keeps serving its pods', async (t) => {
   const stage = await startLinkStage({ nodes: ['node-a', 'node-b'] });
@@ -13,6 +13,12 @@ test('a node-link accepts or rejects any malformed agent message, and keeps serv
   await stage.createPod('other', 'node-b');
   await stage.until(() => stage.pod('other')?.status?.phase === 'Running');
   const other = JSON.stringify(stage.pod('other'));
+  const { incarnation } = await asHolder(stage.bus, 'node-a');
+  // The messages of any other incarnation would be refused before their contents are used.
+  const fromHolder = (message: unknown): unknown =>
+    (message as { incarnation?: unknown } | undefined)?.incarnation === 'one'
+      ? { ...(message as object), incarnation }
+      : message;
   let count = 0;
   const say = (method: string, message: unknown) => {
     const ask = {
@@ -35,7 +41,7 @@ test('a node-link accepts or rejects any malformed agent message, and keeps serv
         return; // The message cannot be encoded.
       }
       let error: unknown;
-      const said = say(method, wire).catch((refusal: unknown) => (error = refusal));
+      const said = say(method, fromHolder(wire)).catch((refusal: unknown) => (error = refusal));
       for (let done = false; !done; await stage.clock.advance(10))
         done = await Promise.race([said.then(() => true), later()]);
       if (error && !(error instanceof StatusError && error.code < 500))

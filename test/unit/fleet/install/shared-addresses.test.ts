@@ -34,7 +34,7 @@ test("the load balancer's pool may not contain an address of the control plane",
 test('only three control-plane nodes with a leased port or both shared addresses are highly available', (t) => {
   t.regex(availabilityWarning({ ...plain, storePort: 16380 }, 2) ?? '', /until it has 3/);
   t.is(availabilityWarning({ ...plain, storePort: 16380 }, 3), undefined);
-  t.regex(availabilityWarning(plain, 3) ?? '', /without --store-address/);
+  t.regex(availabilityWarning(plain, 3) ?? '', /neither a store address nor a store port/);
   t.regex(availabilityWarning({ ...plain, storeAddress }, 3) ?? '', /without --api-address/);
   t.regex(availabilityWarning(shared, 2) ?? '', /until it has 3/);
   t.is(availabilityWarning(shared, 3), undefined);

@@ -18,10 +18,7 @@ import { stubClient } from '../../../harness/stage/stub-client.js';
 
 const DAY_MS = 86_400_000;
 
-function createCluster(
-  controlMachines: Fleet['controlMachines'] = [{ name: 'm1', address: '10.0.0.1' }],
-  storePort?: number,
-) {
+function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1', address: '10.0.0.1' }]) {
   const stored = new Map<string, unknown>();
   const withPrefix = (prefix: string) => [...stored].filter(([name]) => name.startsWith(prefix));
   const put = async (name: string, _: string, value: unknown) => Boolean(stored.set(name, value));
@@ -39,7 +36,7 @@ function createCluster(
     client: stubClient(() => {}),
   } as unknown as FleetRecords;
   const clock = new ManualClock();
-  const fleet = { controlMachines, storePort, ports: { join: 16443 } } as Fleet;
+  const fleet = { controlMachines, ports: { join: 16443 } } as Fleet;
   const directory = { readSettings: () => ({ revision: 1, flags: {}, files: {} }) };
   const deps = { directory, fleet: () => fleet, clock, logger: silentLogger, admissions: new KeyedMutex() };
   const context = { fleet, caHash: hashOf('ca'), records, random: new SystemRandom() };
@@ -154,12 +151,12 @@ test("a worker's token does not admit a non-voting node", async (t) => {
   t.deepEqual([record.nonVoting, Object.keys(record.keys)], [undefined, ['agent']]);
 });
 
-test('releases without non-voting nodes can neither verify their token nor join with it', async (t) => {
+test('a token for a non-voting node has a hash of its own, and admits no worker', async (t) => {
   const { token, join, recordOf } = createCluster();
   const created = await token({ isNonVoting: true });
   t.like(created, { isNonVoting: true, isControl: false });
   t.not(recordOf(created).hash, hashOf(created.secret));
-  await t.throwsAsync(join(created, 'old'), { message: /cannot join as a non-voting control-plane node/ });
+  await t.throwsAsync(join(created, 'w1'), { message: /^invalid join request/ });
   t.is(recordOf(created).usesLeft, 1);
 });
 
@@ -211,16 +208,6 @@ test('a removed machine cannot return with its revoked key and a new token', asy
   await join(await token({}), 'w1');
   await records.deleteMachine('w1', 0);
   await t.throwsAsync(join(await token({}), 'w1', 'w1', {}, true, { returning: {} }), { message: /has revoked/ });
-});
-
-test('a version that does not know the leased store port joins such a cluster only as a worker', async (t) => {
-  const { token, join, recordOf } = createCluster(undefined, 16380);
-  const control = await token({ isControl: true });
-  await t.throwsAsync(join(control, 'm2', 'm2', { address: '10.0.0.2' }), {
-    message: /install the version that the cluster runs/,
-  });
-  t.is(recordOf(control).usesLeft, 1);
-  t.is((await join(await token({}), 'w1')).name, 'w1');
 });
 
 test('of the control-plane nodes that join at once, only three are admitted', async (t) => {

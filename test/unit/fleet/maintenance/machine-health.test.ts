@@ -22,7 +22,7 @@ test('a restarted process is not ready until it reports so again, and its error 
     data,
   };
   const told = new ProcessStatusFile(data);
-  told.recordLine('node: Node m2 of cluster c ready after 1 s.');
+  told.markReady('node');
   t.deepEqual(machineProblems(worker), []);
   told.recordLine(`node: ${STARTING}`);
   told.recordLine('node: troupe: no Docker');

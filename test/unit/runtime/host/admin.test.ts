@@ -106,6 +106,7 @@ test("a host lists its links' agents, and a pattern selects only one that can be
     a: { status: () => ({ restarts: 0, isDown: true }), kill: refuse },
     b: { status: () => ({ restarts: 0, isDown: true }), kill: refuse },
     c: { status: () => ({ restarts: 3, isDown: false }), kill: async () => {} },
+    d: { status: () => ({ restarts: 0, isDown: false }), kill: refuse },
   };
   await host.actors.serve({
     type: 'node-link',
@@ -122,7 +123,7 @@ test("a host lists its links' agents, and a pattern selects only one that can be
     actors: [{ address: 'node-agent/a' }, { isDown: true }, { address: 'node-agent/c', restarts: 3, isDown: false }],
   });
   t.like(await kill('node-agent/*'), { name: 'node-agent/c' });
-  await t.throwsAsync(kill('node-agent/a'), { message: 'cannot kill node-agent/a: it is starting' });
+  await t.throwsAsync(kill('node-agent/d'), { message: 'cannot kill node-agent/d: it is starting' });
   await t.throwsAsync(kill('node-agent/b'), { message: 'cannot kill node-agent/b: it is not running' });
   await kill('node-link/c');
   t.like(admin.reports.actor('node-agent/c'), { isLiving: false, lastError: 'unknown: its link is restarting' });

@@ -9,10 +9,8 @@ test('valid agent messages pass unchanged, and unknown fields are dropped', (t) 
     t.deepEqual(validateUpMessage(method as UpMethod, message) as unknown, message, method);
     t.deepEqual(validateUpMessage(method as UpMethod, { ...message, more: 1 }) as unknown, message, method);
   }
-  t.deepEqual(validateUpMessage('heartbeat', { incarnation: 'one', desiredRevision: 0, status: undefined }), {
-    incarnation: 'one',
-    desiredRevision: 0,
-  });
+  const heartbeat = { incarnation: 'one', actor: { restarts: 0 }, desiredRevision: 0, storeGeneration: 0 };
+  t.deepEqual(validateUpMessage('heartbeat', { ...heartbeat, status: undefined }), heartbeat);
 });
 
 test('only protocol methods are accepted as method names', (t) => {
@@ -34,7 +32,7 @@ test('names with slashes, oversized lists and wrong types are rejected with the 
     ],
     [
       'heartbeat',
-      { incarnation: 'one', desiredRevision: '3' },
+      { incarnation: 'one', actor: { restarts: 0 }, desiredRevision: '3' },
       /^heartbeat\.desiredRevision must be a non-negative integer$/,
     ],
     ['register', { node: { metadata: {} }, incarnation: 'one' }, /^register\.node\.metadata\.name /],

@@ -105,6 +105,8 @@ export const scenario: EdgeScenario = {
       const { code, stderr } = await runVersionOn(released, hub, 'upgrade');
       assert.equal(code, 0, stderr);
       await assertKept();
+      const token = parseJoinToken((await runVersionOn(released, hub, 'machines', 'token')).stdout);
+      await mustRunOn(newcomer, 'join', token, '--dry-run');
     });
     await progress.step('the control plane is upgraded again while the workers are cut off', async () => {
       await uplink.set({ isCut: true });
@@ -145,6 +147,11 @@ export const scenario: EdgeScenario = {
       for (const name of names) assert.equal(await findMark(hub, name), undefined);
       assert.doesNotMatch((await runOn(hub, 'problems', ...ADMIN)).stdout, /AgentOutdated/);
       await assertKept();
+    });
+    await progress.step('a machine of the last release may join', async () => {
+      const token = parseJoinToken(await mustRunOn(hub, 'machines', 'token'));
+      const { code, stderr } = await runVersionOn(released, newcomer, 'join', token);
+      assert.equal(code, 0, stderr);
     });
   },
 };
