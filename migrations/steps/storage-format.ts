@@ -11,7 +11,7 @@ const RUNNING_FORMAT_MIN = 4;
 export interface SharedStoreContext {
   readonly store: Records;
   /** Opens a connection for `work` only. */
-  withFormat(work: (format: Pick<ClusterFormat, 'inUse' | 'upgradeTo'>) => Promise<void>): Promise<void>;
+  readonly withFormat: (work: (format: Pick<ClusterFormat, 'inUse' | 'upgradeTo'>) => Promise<void>) => Promise<void>;
 }
 
 export const needsFormatMigration = (format: number): boolean => format < RUNNING_FORMAT_MIN;

@@ -132,7 +132,7 @@ export class SimBackupNodes {
         return { targetId: 'one', newest: inOrder(entries).at(-1), snapshots: own.map(([id]) => shortId({ id })) };
       },
       checkTarget: (_, signal) => transmit(signal),
-      saveCluster: async ({ tag, time, position, missed = [] }, signal) => {
+      saveCluster: async ({ tag, time, position, missed }, signal) => {
         const [index, lastSnapshots] = [this.#indexNamespaces(), this.#readLastSnapshots()];
         await transmit(signal);
         const entry = { tag, time, position, installation: this.installation };

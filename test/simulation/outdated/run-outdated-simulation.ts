@@ -47,7 +47,8 @@ class OutdatedStory {
       await this.#createPod(`scheduled-${round}`, { nodeSelector: { [SITE_LABEL]: 'shop' } });
       await this.#disturb();
       const running = await this.#machine.runningContainers();
-      if (running.join() !== kept.join()) world.broken(KEEPS_PODS, `it runs [${running}] instead of [${kept}]`);
+      if (running.join() !== kept.join())
+        world.broken(KEEPS_PODS, `it runs [${running.join()}] instead of [${kept.join()}]`);
       if (this.#pod(`scheduled-${round}`)?.spec.nodeName) world.broken(KEEPS_PODS, 'the scheduler has chosen it');
       this.#expectMark(true);
     }
@@ -55,7 +56,7 @@ class OutdatedStory {
     this.#expectMark(false);
     const running = await this.#machine.runningContainers();
     if (running.length !== 1 + 2 * FAULTS || !running.includes(kept[0]!))
-      world.broken('an upgraded node keeps its containers and gets the waiting pods', `it runs [${running}]`);
+      world.broken('an upgraded node keeps its containers and gets the waiting pods', `it runs [${running.join()}]`);
   }
 
   async #openSite(): Promise<void> {
