@@ -1,5 +1,6 @@
 import test from 'ava';
 import { concludeSourceRun } from '../../../../../features/backups/client/recovery/conclude-run.js';
+import { stubClient } from '../../../../harness/stage/stub-client.js';
 
 const aRun = (uid: string, status: object, spec: object = {}) => ({
   metadata: { namespace: 'kube-system', name: uid, uid },
@@ -16,10 +17,9 @@ const RUNS = [
 async function phaseAfterFailureIn(backupUid: string): Promise<string> {
   const record = { metadata: { namespace: 'shop', name: 'db' }, status: { result: 'Failed', backupUid } };
   const patches: any[] = [];
-  const client: any = {
-    get: async (path: string) => ({ metadata: {}, items: path.includes('backupruns') ? RUNS : [record] }),
-    json: async (_method: string, _path: string, { body }: any) => void patches.push(body),
-  };
+  const client = stubClient((method, path, { body }) =>
+    method === 'GET' ? { metadata: {}, items: path.includes('backupruns') ? RUNS : [record] } : patches.push(body),
+  );
   await concludeSourceRun(client, { tag: 'restored', time: '2027-01-02T03:10:00Z' });
   return patches[0].status.phase;
 }

@@ -8,6 +8,7 @@ import type { RestoreSource } from '../../../../../features/backups/client/volum
 import type { BackupPolicy } from '../../../../../schemas/backups/backup-policy.js';
 import type { VolumeBackup, VolumeSnapshot } from '../../../../../schemas/backups/volume-backup.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { stubClient } from '../../../../harness/stage/stub-client.js';
 
 const run = (sequence: number, more = {}): VolumeSnapshot => ({
   id: String(sequence).repeat(64),
@@ -102,9 +103,9 @@ test('doctor reports backups that were taken over, are suspended or have failed'
 
 test('a restore warns of a snapshot that another machine has taken for the node', async (t) => {
   const node = { metadata: { name: 'm1' }, status: { addresses: [{ type: 'InternalIP', address: '10.0.0.1' }] } };
-  const client = { get: async () => ({ metadata: {}, items: [node] }) };
+  const client = stubClient(() => ({ metadata: {}, items: [node] }));
   const warningsFor = (nodeAddress: string) =>
-    describeOtherMachines(client as never, [
+    describeOtherMachines(client, [
       { claim: { namespace: 'shop', claim: 'db' }, snapshot: { node: 'm1', nodeAddress } } as never,
     ]);
   t.deepEqual(await warningsFor('10.0.0.1'), []);

@@ -3,14 +3,15 @@ import type { BackupItem } from '../../../../../features/backups/client/target/b
 import { RestoredHostPaths } from '../../../../../features/backups/client/namespace/restored-host-paths.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { isStoppedByUser, startPatch } from '../../../../../schemas/stacks/service-actions.js';
+import { stubClient } from '../../../../harness/stage/stub-client.js';
 
 const workload = (kind: string, name: string, spec: object) =>
   ({ apiVersion: 'v1', kind, metadata: { namespace: 'forum', name }, spec }) as unknown as KubeObject;
 
 async function restoreOnAnotherNode(drafts: KubeObject[], stack?: string) {
   const nodes = { items: ['m1', 'm2'].map((name) => ({ metadata: { name } })), metadata: {} };
-  const client = { get: async () => nodes, json: async () => nodes };
-  const hostPaths = new RestoredHostPaths(client as never, undefined as never, 'm1', undefined);
+  const client = stubClient(() => nodes);
+  const hostPaths = new RestoredHostPaths(client, undefined as never, 'm1', undefined);
   const objects = drafts
     .filter(({ metadata }) => metadata.name !== 'other')
     .map((one) => `${one.kind}/${one.metadata.name}`);
