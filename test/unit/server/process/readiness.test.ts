@@ -17,14 +17,14 @@ test('a process reports readiness on the descriptor from its parent, and hides i
   t.true(isReadyNotification(readFileSync(file, 'utf8')));
 });
 
-test('the supervisor records readiness from a notification, or from the line that version 0.1.0 prints', (t) => {
+test('the supervisor records readiness from a notification, until the process starts again', (t) => {
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-ready-'));
   t.teardown(() => rmSync(data, { recursive: true }));
   mkdirSync(path.join(data, 'machine'));
   const status = new ProcessStatusFile(data);
   status.markReady('gateway');
   status.recordLine('gateway: any wording');
-  status.recordLine('host: Host a of cluster c is ready after 1.00 s.');
+  status.markReady('host');
   t.deepEqual(readProcessStatus(data).ready, ['gateway', 'host']);
   status.recordLine(`gateway: ${STARTING}`);
   t.deepEqual(readProcessStatus(data).ready, ['host']);

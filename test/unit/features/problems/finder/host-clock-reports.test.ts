@@ -42,11 +42,12 @@ test("a host's wrong clock is reported to administrators until it is corrected",
   t.deepEqual(await causes(), []);
 });
 
-test('delayed announcements, a host of an earlier release and one that has stopped are not reported', async (t) => {
+test('delayed announcements, an unsupported host and one that has stopped are not reported', async (t) => {
   const { bus, clock, causes } = aGateway();
-  const announce = (host: string, timeMs?: number) => bus.publish(hostsSubject, { kind: 'announced', host, timeMs });
+  const announce = (host: string, timeMs: number, version = '0.4.0') =>
+    bus.publish(hostsSubject, { kind: 'announced', host, timeMs, version });
   for (let round = 0; round < 2; round++) {
-    announce('earlier');
+    announce('unsupported', 0, '0.2.0');
     announce('stopped', 0);
     await clock.advance(20_000);
   }
