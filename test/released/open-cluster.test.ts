@@ -5,6 +5,8 @@ import test from 'ava';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
+import { encodeCanonical } from '../../schemas/meta/canonical.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
 import { rawApi } from '../harness/cluster/raw-api.js';
 import { runTroupe, startTroupe } from '../harness/cluster/troupe-process.js';
 import { until } from '../harness/deadlines.js';
@@ -19,7 +21,7 @@ async function storeObject(data: string, type: string, key: string, object: obje
   const ports = { clock: new SystemClock(), turn: new SystemTurn(), incarnation: 'test' };
   const store = await LmdbStore.open({ ...ports, directory: path.join(data, 'store') });
   const token = (await store.claim(type, [0], 'test')).get(0)!;
-  const bytes = Buffer.from(JSON.stringify(object));
+  const bytes = encodeCanonical(object as KubeObject);
   await store.commit(type, [{ slot: 0, token, key, expected: 0, write: { kind: 'put', bytes } }]);
   await store.close();
 }

@@ -88,7 +88,10 @@ const findDuplicate = byCondition(
 function findOutdatedAgent(node: KubeObject): Finding[] {
   const { status } = node as Node;
   if (!isOutdatedNode(status)) return [];
-  const sinceMs = timeOr(node, conditionWith(node, AGENT_OUTDATED, 'True')?.lastTransitionTime);
+  const mark = conditionWith(node, AGENT_OUTDATED, 'True');
+  // Just after an upgrade, its agent has yet to connect, and may then report a new version.
+  if (!mark && conditionWith(node, 'Ready', 'True')) return [];
+  const sinceMs = timeOr(node, mark?.lastTransitionTime);
   return [{ reason: 'AgentOutdated', sinceMs, cause: describeOutdatedNode(status), advice: UPGRADE_NODE_ADVICE }];
 }
 

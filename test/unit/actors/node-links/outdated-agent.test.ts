@@ -51,12 +51,13 @@ test("an outdated agent's messages are valid, and it registers instead of resumi
   t.deepEqual([isAnonymousResume('resume', {}), isAnonymousResume('resume', { incarnation: 'a' })], [true, false]);
 });
 
-test('an outdated node is a problem with the upgrade step, also while it is offline', (t) => {
-  for (const ready of ['True', 'Unknown']) {
-    const node = {
-      metadata: { name: 'a', creationTimestamp: formatTime(0) },
-      status: statusOf('v1.37.0+troupe.0.2.0', ready),
-    } as Node;
-    t.regex(findInNode(node).find(({ reason }) => reason === 'AgentOutdated')?.advice ?? '', /upgrade workers start/);
-  }
+test('an outdated node is a problem with the upgrade step once it is marked or offline', (t) => {
+  const adviceFor = (status: Node['status']): string => {
+    const node = { metadata: { name: 'a', creationTimestamp: formatTime(0) }, status } as Node;
+    return findInNode(node).find(({ reason }) => reason === 'AgentOutdated')?.advice ?? '';
+  };
+  const ready = statusOf('v1.37.0+troupe.0.2.0', 'True');
+  t.regex(adviceFor(withOutdatedMark(ready, ready, 0)), /upgrade workers start/);
+  t.regex(adviceFor(statusOf('v1.37.0+troupe.0.2.0', 'Unknown')), /upgrade workers start/);
+  t.is(adviceFor(ready), '', 'its agent may have been upgraded together with the control plane');
 });
