@@ -52,9 +52,9 @@ check(
     await t.throwsAsync(rotate('finish'), { message: /troupe: the next rotation step is begin, not finish: .*\n$/ });
     await cluster.redis.control.hset('{troupe/}:cluster', 'format', '1');
     await t.throwsAsync(rotate('begin'), {
-      message: /storage format 1 supports only one CA: .*upgrade finish` first\n$/,
+      message: /still uses storage format 1: .*upgrade finish` first\n$/,
     });
-    await cluster.redis.control.hset('{troupe/}:cluster', 'format', '2');
+    await cluster.redis.control.hset('{troupe/}:cluster', 'format', '4');
 
     const runUser = (...words: string[]) => runTroupe(['user', ...words, '--kubeconfig', cluster.kubeconfig]);
     await allTrust(Boolean);

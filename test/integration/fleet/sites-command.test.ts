@@ -36,7 +36,7 @@ real('troupe sites reports a node through a host restart and an outage, to users
   await kubectl.apply(site(3_600));
   await kubectl.ok(`label node ${nodeName} troupe.dev/site=shop`);
   await until(report, (node) => (node?.traffic?.sentBytes ?? 0) > 0);
-  t.regex(await sites(), /^shop +1\/1 +\d+s ago +[\d.]+ kB +[\d.]+ kB +\d+\.\d+\S* +<none>$/m);
+  t.regex(await sites(), /^shop +1\/1 +\d+s ago +[\d.]+ (KiB|B) +[\d.]+ (KiB|B) +\d+\.\d+\S* +<none>$/m);
   t.like(JSON.parse(await sites('-o', 'json')), {
     sites: [{ name: 'shop', nodes: [{ name: nodeName, ready: true }] }],
   });

@@ -66,6 +66,7 @@ on('only a stack with a domain needs permissions for Ingresses', async (t, { tro
   const rules = [
     { apiGroups: ['', 'apps', 'batch'], resources: ['*'], verbs: ['*'] },
     { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['*'] },
+    { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['get', 'create', 'update', 'delete'] },
   ];
   await k.apply({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', metadata: { name: 'ci' }, rules });
   await k.ok('create serviceaccount ci');

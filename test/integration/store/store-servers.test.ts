@@ -249,7 +249,7 @@ real('commands refuse what would endanger data, with one line', async (t) => {
   await asAdmin(home, 'HDEL', '{test/}:records', 'store-map'); // As in a cluster that was restored from a backup.
   await t.throwsAsync(addServer('second', second.url, flags), { message: /holds pods of another copy/ });
   await asAdmin(home, 'HSET', '{test/}:cluster', 'format', '2');
-  await t.throwsAsync(addServer('second', second.url, flags), { message: /upgrade is not finished/ });
+  await t.throwsAsync(addServer('second', second.url, flags), { message: /storage format 2: .*upgrade finish` first/ });
 });
 
 real('a move waits for every process to connect, and users follow the home server', async (t) => {

@@ -184,7 +184,7 @@ export const decisions: readonly Decision[] = [
   {
     first: ['fleet', 'here'],
     accepts: ['up', 'fleet'],
-    shows: { up: /started the cluster in \S*\.troupe/, fleet: /--dns is not set on this machine/ },
+    shows: { up: /the cluster in \S*\.troupe has recorded no settings/, fleet: /--dns is not set on this machine/ },
     lines: ['settings get dns'],
   },
   { first: ['here', 'fleet'], shows: 'name', lines: ['doctor'] },
