@@ -97,11 +97,14 @@ function createAgent(protocol: typeof http | typeof https): http.Agent {
         ? ownConnect({ ...tlsOptionsOf(options as ConnectionOptions), socket })
         : (socket ?? ownConnect(options));
     if (!options.dial) return connect();
-    const start = (socket: Socket): Socket => {
+    const start = async (socket: Socket): Promise<Socket> => {
       try {
-        return connect(socket).setTimeout(IDLE_MS);
+        const connected = connect(socket).setTimeout(IDLE_MS);
+        // Node.js gives up a request whose socket has unread bytes, as it can have during the handshake.
+        if (protocol === https) await once(connected, 'secureConnect', { signal: AbortSignal.timeout(IDLE_MS) });
+        return connected;
       } catch (error) {
-        socket.destroy(); // The certificate or the key is invalid.
+        socket.destroy(); // The certificate or the key is invalid, or the handshake has failed.
         throw error;
       }
     };

@@ -11,10 +11,9 @@ import {
 } from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { connect as tlsConnect } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import type { Bus } from '../../../bus/bus.js';
-import { clientTlsOptions } from '../../../bus/dial/client-tls.js';
+import { startTls } from '../../../bus/dial/dial.js';
 import { SharedSlots } from '../../../runtime/process/shared-slots.js';
 import { connectTo } from '../../../runtime/services/destination.js';
 import { InternalError, StatusError, TooManyRequestsError } from '../../../schemas/errors.js';
@@ -24,6 +23,9 @@ import type { ProxyCall, RequestProxy } from '../../proxy-port.js';
 import { streamLimits } from '../stream-limits.js';
 import { rewriteLinks } from './html-links.js';
 import { linkThrough, requestHeaders, responseHeaders } from './proxied-headers.js';
+
+/** Leaves time for a pod behind a site's slow link. */
+const HANDSHAKE_MS = 30_000;
 
 const ignore = () => {};
 
@@ -95,12 +97,10 @@ export class HttpProxy implements RequestProxy {
       const socket = await (target.dial?.() ?? connectTo(this.bus, target));
       socket.once('close', free);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
-      return target.isTls
-        ? tlsConnect({
-            socket,
-            ...clientTlsOptions(target.tls?.host ?? '', target.tls ?? { rejectUnauthorized: false }),
-          })
-        : socket;
+      if (!target.isTls) return socket;
+      // Node.js gives up a request whose socket has unread bytes, as it can have during the handshake.
+      const tls = target.tls ?? { rejectUnauthorized: false };
+      return await startTls(socket, target.tls?.host ?? '', tls, AbortSignal.timeout(HANDSHAKE_MS));
     } catch (error) {
       free();
       throw unreachable(error as Error);

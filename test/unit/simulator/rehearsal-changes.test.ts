@@ -13,6 +13,7 @@ import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { RehearsalThread, type RehearsalRequest } from '../../../simulator/rehearsal/rehearsal-thread.js';
 import { anApp, anObject, type App, aVolume, inShop, selectorOf } from '../../harness/fixtures/rehearsal-manifests.js';
 import { SettledCluster } from '../../harness/stage/settled-cluster.js';
+import { stubClient } from '../../harness/stage/stub-client.js';
 
 const thread = new RehearsalThread(new URL('../../../bundle/rehearsal-worker.js', import.meta.url));
 test.after.always(() => thread.close());
@@ -483,7 +484,7 @@ test.serial("an Ingress's unknown class is a doubt, and a dropped rule is named"
 });
 
 test("a live object gets the kind that the items of Kubernetes' lists lack", async (t) => {
-  const client = { json: async () => ({ metadata: {}, items: [{ metadata: inShop('web') }] }) };
-  const { originals } = await readOriginals(client as never, [config()], 'shop');
+  const client = stubClient(() => ({ metadata: {}, items: [{ metadata: inShop('web') }] }));
+  const { originals } = await readOriginals(client, [config()], 'shop');
   t.like(originals.get('configmaps shop/web'), { apiVersion: 'v1', kind: 'ConfigMap' });
 });
