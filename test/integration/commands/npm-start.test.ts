@@ -11,8 +11,11 @@ import { root } from '../../harness/source-rules.js';
 import { newDataDirectory } from '../../harness/cluster/troupe-process.js';
 import { unsharedPssKb } from '../../harness/cluster/unshared-memory.js';
 
-/** The kernel's kB are 1,024 bytes. */
-const pssMaxKb = 105_000_000 / 1_024;
+/**
+ * What the server may use beyond an empty process of the same Node.js, whose own size differs by 4 MB between versions.
+ * The kernel's kB are 1,024 bytes.
+ */
+const ownPssMaxKb = 65_000_000 / 1_024;
 /** V8 frees the memory that only startup needed, about 20 MB, 100 to 110 s after its last major collection. */
 const idleWithinMs = deadlineFor(120_000);
 const lookEveryMs = 5_000;
@@ -58,11 +61,20 @@ function treeOf(pid: number): number[] {
   return [pid, ...children.flatMap(treeOf)];
 }
 
+async function emptyNodeKb(): Promise<number> {
+  const script = "fs.writeSync(1, 'started'); fs.readSync(0, Buffer.alloc(1))";
+  const empty = spawn(process.execPath, ['-e', script], { env: {}, stdio: ['pipe', 'pipe', 'inherit'] });
+  await once(empty.stdout, 'data');
+  const kilobytes = unsharedPssKb([empty.pid!]);
+  empty.stdin.end();
+  return kilobytes;
+}
+
 /**
  * The median memory use of three idle servers, which keeps falling for a while after startup. Equal servers differ by
  * up to 2.5 MB, depending on how the C library's heap has fragmented.
  */
-async function idleKb(pids: readonly number[]): Promise<number> {
+async function idleKb(pids: readonly number[], pssMaxKb: number): Promise<number> {
   for (let waitedMs = 0; ; waitedMs += lookEveryMs) {
     await pause(lookEveryMs);
     const kilobytes = pids.map((pid) => unsharedPssKb([pid])).sort((a, b) => a - b)[1]!;
@@ -71,14 +83,15 @@ async function idleKb(pids: readonly number[]): Promise<number> {
 }
 
 test.serial(
-  'an idle `npm start` consists of only npm and the server, and the server uses less than 105 MB',
+  'an idle `npm start` consists of only npm and the server, and the server uses less than 65 MB more than an empty Node.js',
   async (t) => {
     const servers = await Promise.all([1, 2, 3].map(() => npmStart(t, inOwnNetwork)));
     const pids = servers.map(({ data }) => JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')).pid as number);
     const { npm } = servers[0]!;
     t.deepEqual(treeOf(npm.pid!), [npm.pid, pids[0]]);
-    const kilobytes = await idleKb(pids);
-    t.log(`${kilobytes} kB`);
+    const pssMaxKb = (await emptyNodeKb()) + ownPssMaxKb;
+    const kilobytes = await idleKb(pids, pssMaxKb);
+    t.log(`${kilobytes} kB, of at most ${Math.round(pssMaxKb)} kB`);
     t.true(kilobytes < pssMaxKb, `${kilobytes} kB`);
     npm.kill('SIGTERM');
     t.deepEqual(await once(npm, 'exit'), [0, null], 'npm forwards SIGTERM and waits');
