@@ -46,7 +46,10 @@ export async function dialTls(target: Endpoint, options: DialOptions): Promise<T
   return startTls(socket, target.hostname, options.tls, options.signal);
 }
 
-/** Resolves after the handshake. Closes the socket on failure. */
+/**
+ * Resolves after the handshake. Closes the socket on failure. Start an HTTP request on it before the event loop turns,
+ * because Node.js gives up a request whose socket has unread bytes, such as a session ticket.
+ */
 export async function startTls(
   socket: Duplex,
   hostname: string,

@@ -40,8 +40,10 @@ export class ConnectionError extends Error {
 type DialOptions = RequestOptions & Pick<ApiAccess, 'dial'>;
 
 export class ApiConnections {
-  readonly #plain = createAgent(http);
-  readonly #secure = createAgent(https);
+  /** Replaced by `close`, after which new connections can be opened. */
+  #closed = new AbortController();
+  readonly #plain = createAgent(http, () => this.#closed.signal);
+  readonly #secure = createAgent(https, () => this.#closed.signal);
 
   /** The options of a request or a WebSocket, with the credentials. */
   optionsOf({ url, tls, authorization, impersonation, dial }: ApiAccess, headers?: OutgoingHttpHeaders): DialOptions {
@@ -80,13 +82,23 @@ export class ApiConnections {
   }
 
   close(): void {
+    this.#closed.abort();
+    this.#closed = new AbortController();
     this.#plain.destroy();
     this.#secure.destroy();
   }
 }
 
+/** Node.js gives up a request whose socket has unread bytes, as it can have during the handshake. */
+async function finishHandshake(socket: Socket, timeoutMs: number, closed: AbortSignal): Promise<void> {
+  const timeout = AbortSignal.timeout(Math.ceil(timeoutMs));
+  await once(socket, 'secureConnect', { signal: AbortSignal.any([closed, timeout]) }).catch((error: unknown) => {
+    throw timeout.aborted ? new Error(`no response within ${timeoutMs / 1_000} s`) : error;
+  });
+}
+
 /** The agent connects with a request's `dial`, if it has one. */
-function createAgent(protocol: typeof http | typeof https): http.Agent {
+function createAgent(protocol: typeof http | typeof https, nextClose: () => AbortSignal): http.Agent {
   const agent: http.Agent = new protocol.Agent({ keepAlive: true, timeout: IDLE_MS });
   const inherited = agent.createConnection.bind(agent) as (options: object) => Socket;
   // A request that is aborted just as its response ends no longer listens for the socket's error.
@@ -97,11 +109,11 @@ function createAgent(protocol: typeof http | typeof https): http.Agent {
         ? ownConnect({ ...tlsOptionsOf(options as ConnectionOptions), socket })
         : (socket ?? ownConnect(options));
     if (!options.dial) return connect();
+    const closed = nextClose();
     const start = async (socket: Socket): Promise<Socket> => {
       try {
         const connected = connect(socket).setTimeout(IDLE_MS);
-        // Node.js gives up a request whose socket has unread bytes, as it can have during the handshake.
-        if (protocol === https) await once(connected, 'secureConnect', { signal: AbortSignal.timeout(IDLE_MS) });
+        if (protocol === https) await finishHandshake(connected, options.timeout || IDLE_MS, closed);
         return connected;
       } catch (error) {
         socket.destroy(); // The certificate or the key is invalid, or the handshake has failed.

@@ -46,8 +46,10 @@ export class HttpProxy implements RequestProxy {
 
   async pass(call: ProxyCall): Promise<ApiResponse> {
     const { request } = call;
-    const sent = this.#begin(call, await this.#connect(call), {});
-    request.live?.onDisconnect(() => sent.destroy());
+    const gone = new AbortController();
+    request.live?.onDisconnect(() => gone.abort());
+    const sent = this.#begin(call, await this.#connect(call, gone.signal), {});
+    gone.signal.addEventListener('abort', () => sent.destroy());
     const answer = new Promise<IncomingMessage>((resolve, reject) =>
       sent.once('response', resolve).on('error', reject),
     );
@@ -63,7 +65,9 @@ export class HttpProxy implements RequestProxy {
   }
 
   async upgrade(call: ProxyCall, socket: Duplex, head: Uint8Array): Promise<void> {
-    const backend = await this.#connect(call);
+    const gone = new AbortController();
+    socket.once('close', () => gone.abort());
+    const backend = await this.#connect(call, gone.signal);
     if (socket.destroyed) return void backend.destroy();
     socket.once('close', () => backend.destroy());
     const { upgrade } = call.request.headers;
@@ -90,17 +94,25 @@ export class HttpProxy implements RequestProxy {
     socket.destroy();
   }
 
-  async #connect({ target, user }: ProxyCall): Promise<Duplex> {
+  /** `gone` aborts when the client disconnects. */
+  async #connect({ target, user }: ProxyCall, gone: AbortSignal): Promise<Duplex> {
     const free = this.#connections.tryTake(user && partyOf(user));
     if (!free) throw new TooManyRequestsError('too many requests are being proxied, please try again later');
     try {
       const socket = await (target.dial?.() ?? connectTo(this.bus, target));
       socket.once('close', free);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
+      if (gone.aborted) socket.destroy();
+      gone.throwIfAborted();
       if (!target.isTls) return socket;
       // Node.js gives up a request whose socket has unread bytes, as it can have during the handshake.
       const tls = target.tls ?? { rejectUnauthorized: false };
-      return await startTls(socket, target.tls?.host ?? '', tls, AbortSignal.timeout(HANDSHAKE_MS));
+      return await startTls(
+        socket,
+        target.tls?.host ?? '',
+        tls,
+        AbortSignal.any([gone, AbortSignal.timeout(HANDSHAKE_MS)]),
+      );
     } catch (error) {
       free();
       throw unreachable(error as Error);
