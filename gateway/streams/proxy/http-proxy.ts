@@ -105,14 +105,10 @@ export class HttpProxy implements RequestProxy {
       if (gone.aborted) socket.destroy();
       gone.throwIfAborted();
       if (!target.isTls) return socket;
-      // Node.js gives up a request whose socket has unread bytes, as it can have during the handshake.
       const tls = target.tls ?? { rejectUnauthorized: false };
-      return await startTls(
-        socket,
-        target.tls?.host ?? '',
-        tls,
-        AbortSignal.any([gone, AbortSignal.timeout(HANDSHAKE_MS)]),
-      );
+      const signal = AbortSignal.any([gone, AbortSignal.timeout(HANDSHAKE_MS)]);
+      // Node.js gives up a request whose socket has unread bytes, so the handshake must end first.
+      return await startTls(socket, target.tls?.host ?? '', tls, signal);
     } catch (error) {
       free();
       throw unreachable(error as Error);
