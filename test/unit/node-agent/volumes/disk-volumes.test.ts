@@ -244,7 +244,8 @@ test('an agent without root changes the owner of a token only if the pod could n
     allocatable,
     asRoot: async ({ kind }) => void tasks.push(kind),
   });
-  const spec = { securityContext: { runAsUser: 1000 } };
+  const otherUser = process.getuid!() + 1;
+  const spec = { securityContext: { runAsUser: otherUser } };
   t.is(await modeOf(join(await prepared(disk, aPod([aToken(0o644)], spec)), 'token')), 0o644);
   t.deepEqual(tasks, []);
   await prepared(disk, aPod([aToken(0o400)], spec));
