@@ -26,6 +26,7 @@ const bundled = [
   'features',
   'fleet',
   'gateway',
+  'health',
   'migrations',
   'networking',
   'node-agent',

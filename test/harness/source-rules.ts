@@ -14,7 +14,7 @@ export interface SourceFile {
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-const foundation = ['schemas', 'networking', 'bus', 'runtime'];
+const foundation = ['schemas', 'health', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
 const upperLayers = ['sdk', 'client', 'compose', 'features', 'migrations', 'server', 'fleet', 'chaos', 'cli'];
 const product = [...foundation, ...components, ...upperLayers];
@@ -23,10 +23,11 @@ const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 /** The top-level directories that each one may import, besides itself. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   schemas: [],
-  networking: ['schemas'],
+  health: ['schemas'],
+  networking: ['schemas', 'health'],
   bus: ['schemas'],
   client: foundation,
-  compose: ['schemas', 'client'],
+  compose: ['schemas', 'health', 'client'],
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
   sdk: ['schemas', 'runtime', 'client'],
@@ -67,7 +68,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|migrations|admission|actors|runtime|gateway|features|client\/transport|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|health|networking|migrations|admission|actors|runtime|gateway|features|client\/transport|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters =
   /^(client\/transport\/api-connections|runtime\/(process|programs)\/|gateway\/(http|streams)\/|features\/(helm\/runner\/|backups\/restic\/(find-restic|target-connection)|manifests\/|federation\/membership\/built-in-agent))/;
