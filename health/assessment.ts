@@ -19,6 +19,8 @@ export interface Assessment<Reason extends string = string> {
   readonly message?: string | undefined;
   /** When the cause began, in RFC 3339, if the object records that. */
   readonly since?: string | undefined;
+  /** Set in a combination, whose verdict is that of this part. */
+  readonly worstPart?: Assessment | undefined;
 }
 
 /** Worst first. */
@@ -29,7 +31,8 @@ export type Verdict = (typeof VERDICTS)[number];
 const EXPECTED_SHORTFALLS: readonly string[] = ['Starting', 'Terminating'];
 const EXPECTED_PARTIAL_SHORTFALLS: readonly string[] = [...EXPECTED_SHORTFALLS, 'Updating', 'OldPodsRemain'];
 
-export function verdictOf({ serving, rollout, reason }: Assessment): Verdict {
+export function verdictOf({ serving, rollout, reason, worstPart }: Assessment): Verdict {
+  if (worstPart) return verdictOf(worstPart);
   if (rollout === 'failed') return 'failing';
   if (serving === 'none' && !EXPECTED_SHORTFALLS.includes(reason)) return 'failing';
   if (serving === 'unknown' || rollout === 'unknown') return 'unknown';

@@ -35,7 +35,9 @@ export function combine(parts: readonly Assessment[]): Assessment {
   if (stopped && verdictOf(worst) === 'off') return stopped;
   const isPartlyStopped = stopped !== undefined && verdictOf(worst) === 'healthy';
   return {
-    ...worst,
+    worstPart: worst,
+    message: worst.message,
+    since: worst.since,
     serving: worstOf(
       SERVING_WORST_FIRST,
       parts.map(({ serving }) => serving),

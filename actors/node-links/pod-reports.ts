@@ -18,7 +18,8 @@ import type { ReportOrder } from './report-order.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { recordDataNode } from './record-data-node.js';
-import { hasCompleted, runsOnce } from '../../schemas/stacks/pod-settings.js';
+import { hasCompleted } from '../../health/container-health.js';
+import { runsOnce } from '../../schemas/stacks/pod-settings.js';
 
 /** Shorter than the agent's timeout for a report. */
 const TAKE_BACK_MS = 8_000;

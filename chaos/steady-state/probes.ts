@@ -1,4 +1,6 @@
 /** Turns steady-state checks into functions that take one sample each. */
+import { assessPod } from '../../health/pod-health.js';
+import { isHealthy } from '../../health/assessment.js';
 import type { ClusterClient } from '../../client/cluster-client.js';
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
 import { type LabelSelector, selectorText } from '../../schemas/meta/label-selector.js';
@@ -60,14 +62,10 @@ async function countReady(
   const desired = spec?.replicas ?? status?.desiredNumberScheduled;
   if (!labelSelector || desired === undefined) return 'it is not a workload with replicas and a pod selector';
   const { items } = await client.get<{ items: Pod[] }>(`/api/v1/namespaces/${namespace}/pods`, { labelSelector });
-  const ready = items.filter((pod) => isReady(pod) && !isDown(pod)).length;
+  const ready = items.filter((pod) => isHealthy(assessPod(pod)) && !isDown(pod)).length;
   // A workload that is scaled to zero proves nothing.
   return ready >= (atLeast ?? Math.max(1, desired)) ? undefined : `${ready} of ${desired} pods are ready`;
 }
-
-const isReady = ({ metadata, status }: Pod): boolean =>
-  !metadata.deletionTimestamp &&
-  !!status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
 
 function compareCondition({ status }: Workload, type: string, wanted: string): string | undefined {
   const condition = status?.conditions?.find((candidate) => candidate.type === type);

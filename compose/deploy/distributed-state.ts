@@ -1,14 +1,13 @@
 /**
- * Judges a workload that runs in sites or members by its status, which accounts for overrides, stages and offline
+ * Words the health of a workload that runs in sites or members. Its status accounts for overrides, stages and offline
  * locations as no count of pods could. Pure.
  */
+import { assessJob } from '../../health/job-health.js';
+import { assessWorkload } from '../../health/workload-health.js';
+import { PROPAGATED } from '../../schemas/federation/federation-report.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../schemas/meta/object.js';
 import { starting, type State } from './pod-state.js';
-import { wantedPods } from './stack-objects.js';
-
-/** The reasons of the condition Propagated that waiting does not resolve. */
-const FAILURES = ['NoPlacement', 'NoClusters', 'ApplyFailed', 'InvalidOverride', 'RolloutFailed', 'RolloutHalted'];
 
 export interface DistributedState extends State {
   /** Every reachable location has created its pods from the current version. */
@@ -16,30 +15,26 @@ export interface DistributedState extends State {
 }
 
 export function distributedState(workload: KubeObject, mustComplete: boolean): DistributedState {
-  const { kind, metadata, status = {} } = workload;
-  if (kind === 'Job') {
-    const isUpdated = status.active > 0;
-    if (!isUpdated || (status.ready ?? 0) < status.active) return { ...starting('starting'), isUpdated };
-    return mustComplete
-      ? { ...starting('running to completion'), isUpdated }
-      : { phase: 'ready', detail: 'running', isUpdated };
-  }
-  const isObserved = (status.observedGeneration ?? 0) >= (metadata.generation ?? 0);
-  const {
-    reason = '',
-    message = 'starting',
-    status: propagated,
-  } = conditionOf<Condition>(status.conditions, 'Propagated') ?? {};
-  // A DaemonSet that runs nowhere has no observed generation.
-  if (FAILURES.includes(reason) && (isObserved || reason.startsWith('No')))
-    return { phase: 'failed', detail: `cannot be rolled out: ${message}`, isUpdated: false };
-  const wanted = wantedPods(workload) ?? 1;
-  if (kind === 'DaemonSet' && wanted === 0)
+  return workload.kind === 'Job' ? jobState(workload, mustComplete) : replicatedState(workload);
+}
+
+function jobState(job: KubeObject, mustComplete: boolean): DistributedState {
+  const isUpdated = job['status']?.active > 0;
+  if (assessJob(job).serving !== 'all') return { ...starting('starting'), isUpdated };
+  return mustComplete
+    ? { ...starting('running to completion'), isUpdated }
+    : { phase: 'ready', detail: 'running', isUpdated };
+}
+
+function replicatedState(workload: KubeObject): DistributedState {
+  const { rollout, reason, message, pendingStep, serving } = assessWorkload(workload);
+  const propagated = conditionOf<Condition>(workload['status']?.conditions, PROPAGATED);
+  const summary = propagated?.message ?? 'starting';
+  if (rollout === 'failed') return { phase: 'failed', detail: `cannot be rolled out: ${message}`, isUpdated: false };
+  if (reason === 'NoNodes')
     return { phase: 'failed', detail: 'has no node that meets its constraints', isUpdated: false };
-  const updated: number = status.updatedReplicas ?? status.updatedNumberScheduled ?? 0;
-  const available: number = status.availableReplicas ?? status.numberAvailable ?? 0;
-  const isUpdated = isObserved && updated >= wanted;
-  if (!isUpdated || available < wanted || status.replicas > updated)
-    return { ...starting(isObserved || propagated === 'False' ? message : 'starting'), isUpdated };
-  return { phase: 'ready', detail: wanted === 0 ? 'has no replicas' : `running (${message})`, isUpdated };
+  if (rollout === 'unknown')
+    return { ...starting(propagated?.status === 'False' ? summary : 'starting'), isUpdated: false };
+  if (rollout !== 'done') return { ...starting(summary), isUpdated: pendingStep !== 'Updating' };
+  return { phase: 'ready', detail: serving === 'off' ? 'has no replicas' : `running (${summary})`, isUpdated: true };
 }

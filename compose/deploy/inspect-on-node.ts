@@ -1,4 +1,5 @@
 /** Has a node pull an image, report its VOLUME paths or check a host path, with a pod that runs nothing. */
+import { waitingOf } from '../../health/container-health.js';
 import { ServerError } from '../../client/cluster-client.js';
 import { ignoring } from '../../client/server-error.js';
 import { Pending, waitFor } from '../../client/wait-for.js';
@@ -89,9 +90,9 @@ async function followInspection(api: StackApi, pod: Pod, deadlineMs: number): Pr
     if (failedMount) return { cause: failedMount.message ?? 'the mount failed' };
     if (performance.now() >= endMs) return explainTimeout(events);
     const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
-    const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
-    if (/Err|BackOff|Invalid/.test(reason) && !isFirstStall(message, events))
-      return { cause: message, isPullFailure: /Image/.test(reason) };
+    const { cause = 'starting', reason = '', message = reason } = waitingOf(status?.containerStatuses?.[0]) ?? {};
+    if (cause !== 'starting' && !isFirstStall(message, events))
+      return { cause: message, isPullFailure: cause === 'image' };
     const isStuck =
       conditionOf(status?.conditions, 'PodScheduled')?.status === 'False' ||
       events.some((event) => event.reason === 'FailedCreatePodSandBox');

@@ -1,4 +1,5 @@
-/** Judges one pod during a deployment: still starting, ready, or failed, and why. Pure. */
+/** Words the health of one pod during a deployment, and decides for how long the deployment waits for it. Pure. */
+import { isStartFailure, lastRunOf, type Termination, waitingOf } from '../../health/container-health.js';
 import { parseDurationMs } from '../../schemas/go/duration.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { ContainerStatus, Event, Pod } from '../../schemas/meta/object.js';
@@ -29,8 +30,6 @@ export interface PodContext {
   readonly isMakingRoom: boolean;
 }
 
-type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
-
 /** A node reports a container without a health check as ready once it has run for half a second. */
 const UNPROBED_START_MS = 2_000;
 const SETTLE_AFTER_CRASH_MS = 5_000;
@@ -43,7 +42,6 @@ const CRASHING_MS = 10_000;
 const CRASHING_DEPENDENT_MS = 30_000;
 /** Longer than any back-off before the last permitted exit. */
 const BACK_OFF_MS_MAX = 25_000;
-const PULL_REASONS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
 const STALLED = ' made no progress for ';
 const BLOCKING_EVENTS = ['FailedCreatePodSandBox', 'FailedMount', 'FailedAttachVolume'];
 
@@ -74,12 +72,12 @@ function waitingState(pod: Pod, container: ContainerStatus | undefined, context:
     if (isMakingRoom) return starting('waiting for other pods to stop');
     return after(/unbound|provision/i.test(detail) ? VOLUME_GRACE_MS : GRACE_MS, 'unschedulable', detail);
   }
-  const { reason = '', message = reason } = container?.state?.waiting ?? {};
+  const { cause, reason = '', message = reason } = waitingOf(container) ?? {};
   const { image } = pod.spec.containers[0]!;
   if (isFirstStall(message, events)) return starting(`pulling ${image} again, because the first attempt has stalled`);
-  if (PULL_REASONS.includes(reason))
-    return { phase: 'failed', detail: `cannot pull ${image}: ${message}`, isStuck: true };
-  if (reason.endsWith('Error')) return { ...after(GRACE_MS, 'error', `cannot start: ${message}`), isStuck: true };
+  if (cause === 'image') return { phase: 'failed', detail: `cannot pull ${image}: ${message}`, isStuck: true };
+  if (cause === 'config' || cause === 'error')
+    return { ...after(GRACE_MS, 'error', `cannot start: ${message}`), isStuck: true };
   const last = events.at(-1);
   if (last?.reason === 'Pulling') return starting(`pulling ${image}`);
   if (!last || !BLOCKING_EVENTS.includes(last.reason ?? '')) return starting('starting');
@@ -104,8 +102,8 @@ function describeUnschedulable({ spec }: Pod, message: string): string {
 /** Returns undefined if the container has not exited during this deployment, or has recovered. */
 function crashState(pod: Pod, container: ContainerStatus, context: PodContext): State | undefined {
   const { service, earlierRestarts } = context;
-  const { state = {}, lastState, restartCount } = container;
-  const last = state.terminated ?? lastState?.terminated;
+  const { state = {}, restartCount } = container;
+  const last = lastRunOf(container);
   const exits = restartCount - (earlierRestarts ?? 0) + (state.running ? 0 : 1);
   if (!last || exits <= 0) return undefined;
   const detail = describeExit(last);
@@ -120,7 +118,7 @@ function crashState(pod: Pod, container: ContainerStatus, context: PodContext): 
   if (last.exitCode === 0 && pod.spec.restartPolicy !== 'Always') return starting('running to completion');
   if (last.exitCode === 0 && !isServer && (isFinal || (!restarts && !state.running)))
     return { phase: 'finished', detail, isStuck: true };
-  if (isFinal || pod.status?.phase === 'Failed' || last.reason === 'StartError')
+  if (isFinal || pod.status?.phase === 'Failed' || isStartFailure(last))
     return { phase: 'failed', detail, log, isStuck: true };
   // Without a health check on its dependency, a service often exits until that accepts connections.
   const mayWait = Object.values(service.depends_on ?? {}).some(({ condition }) => condition === 'service_started');
@@ -132,8 +130,9 @@ function crashState(pod: Pod, container: ContainerStatus, context: PodContext): 
   return { phase: 'starting', detail: `${detail}; restarting`, log, isStuck: !state.running };
 }
 
-export function describeExit({ exitCode, reason, message }: Termination): string {
-  if (reason === 'StartError' || reason === 'ContainerCannotRun') return `cannot start: ${message}`;
+export function describeExit(run: Termination): string {
+  const { exitCode, reason, message } = run;
+  if (isStartFailure(run)) return `cannot start: ${message}`;
   return reason === 'OOMKilled' ? 'ran out of memory' : `exited with code ${exitCode}`;
 }
 

@@ -1,4 +1,5 @@
 /** A stack's history: for each deployment, the earlier state of the objects that it changed. Pure. */
+import { hasWorkingPods } from '../../health/assess.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
 import { FIELD_MANAGER } from './stack-api.js';
@@ -70,8 +71,7 @@ export function manifestOf(object: KubeObject): Manifest {
 }
 
 export function changeOf(object: Manifest | KubeObject, live: KubeObject | undefined): Change {
-  const { availableReplicas, numberAvailable, ready } = live?.['status'] ?? {};
-  const wasServing = (availableReplicas ?? numberAvailable ?? ready) > 0;
+  const wasServing = live !== undefined && isWorkload(live) && hasWorkingPods(live);
   // A stop is no part of a version.
   const start = live && isWorkload(live) ? startPatch(live) : undefined;
   const before = live && manifestOf(applyMergePatch(live, start ?? {}) as KubeObject);

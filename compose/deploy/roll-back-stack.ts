@@ -8,6 +8,7 @@ import type { ServicePlan } from './plan.js';
 import { manifestOf } from './revisions.js';
 import type { RollbackPlan } from './rollback-plan.js';
 import { Rollout, type RolloutResult } from './rollout.js';
+import { warnOfScaledDown } from './scaled-down.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { type Reporter, StackError } from './stack-error.js';
@@ -63,6 +64,7 @@ export async function rollBackStack(plan: RollbackPlan, run: RollbackRun): Promi
   const project = { name: stack, services: Object.fromEntries(plan.services.map(({ name }) => [name, service])) };
   const observer = new ServiceObserver(watched, project as Project, run.docker, run.isDistributed);
   const workloads = await applyRollback(plan, { api, store, remove: (objects) => watched.delete(objects, deadlineMs) });
+  warnOfScaledDown(workloads, reporter);
   return await new Rollout(workloads.map(appliedService), {
     api,
     watched,

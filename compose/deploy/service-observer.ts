@@ -1,7 +1,9 @@
 /** Judges the services of a running deployment from the watched pods, ReplicaSets, Services and Events. */
+import { assessJob } from '../../health/job-health.js';
+import { hasStarted } from '../../health/container-health.js';
 import { NAME_LABEL } from '../../schemas/federation/cluster-profile.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import type { Condition, Event, KubeObject, Pod } from '../../schemas/meta/object.js';
+import type { Event, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { PULLED_CONDITION } from '../../schemas/sites/image-pulls.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { UNDECLARED_VOLUME } from '../../schemas/stacks/container-options.js';
@@ -33,10 +35,7 @@ const restartsOf = (pod: Pod): number => pod.status?.containerStatuses?.[0]?.res
 const placeOf = ({ metadata, spec }: Pod): string | undefined =>
   metadata.annotations?.[NAME_LABEL] ?? metadata.labels?.[SITE_LABEL] ?? spec.nodeName;
 
-function hasStarted({ status }: Pod): boolean {
-  const { state, lastState } = status?.containerStatuses?.[0] ?? {};
-  return (state?.running ?? state?.terminated ?? lastState?.terminated) !== undefined;
-}
+const hasPodStarted = ({ status }: Pod): boolean => hasStarted(status?.containerStatuses?.[0]);
 
 export class ServiceObserver {
   readonly #earlierRestarts: ReadonlyMap<string, number>;
@@ -82,7 +81,7 @@ export class ServiceObserver {
     const workload = isNewer ? latest : applied;
     const pods = this.#podsOf(service, workload);
     const wanted = wantedPods(workload);
-    const isStarted = hasCondition(workload, 'Complete') || pods.current.filter(hasStarted).length >= (wanted ?? 1);
+    const isStarted = hasCondition(workload, 'Complete') || pods.current.filter(hasPodStarted).length >= (wanted ?? 1);
     if (latest ? isTerminating(latest) : this.#ageMs(`${applied.metadata.uid} missing`) > GRACE_MS * 12)
       return { phase: 'failed', detail: 'was deleted during the deployment', isStarted };
     if (hasCondition(workload, 'Complete')) return { phase: 'completed', detail: 'completed', isStarted };
@@ -105,7 +104,7 @@ export class ServiceObserver {
   /** The status decides when the service is ready. The pods explain a delay, and reveal a failure early. */
   #distributedStateOf(service: ServicePlan, workload: KubeObject, pods: readonly Pod[]): ServiceState {
     const { isUpdated, ...state } = distributedState(workload, service.mustComplete);
-    const isStarted = state.phase === 'ready' || (isUpdated && pods.length > 0 && pods.every(hasStarted));
+    const isStarted = state.phase === 'ready' || (isUpdated && pods.length > 0 && pods.every(hasPodStarted));
     const keyOf = (phase: string) => `${workload.metadata.uid} distributed ${phase}`;
     for (const phase of ['ready', 'failed']) if (phase !== state.phase) this.#firstSeenMs.delete(keyOf(phase));
     const ageMs = this.#ageMs(keyOf(state.phase));
@@ -149,9 +148,9 @@ export class ServiceObserver {
 
   #problemOf(workload: KubeObject, states: readonly State[]): State | undefined {
     const failed = states.find(({ phase }) => phase === 'failed');
-    const jobFailure = conditionOf<Condition>(workload['status']?.conditions, 'Failed');
-    if (jobFailure?.status === 'True')
-      return failed ?? lasting(this.#ageMs(`${workload.metadata.uid} failed`), 500, `failed: ${jobFailure.message}`);
+    const job = workload.kind === 'Job' ? assessJob(workload) : undefined;
+    if (job?.rollout === 'failed')
+      return failed ?? lasting(this.#ageMs(`${workload.metadata.uid} failed`), 500, `failed: ${job.message}`);
     // A Job that retries with new pods has not failed until it gives up.
     const isRetrying = failed?.log?.pod.status?.phase === 'Failed' && workload['spec'].backoffLimit > 0;
     if (failed && isRetrying && states.filter(({ phase }) => phase === 'failed').length < 3) return undefined;

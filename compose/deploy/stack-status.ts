@@ -1,9 +1,13 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
+import { assessPod, isUnobservedNode } from '../../health/pod-health.js';
+import { lastRunOf, waitingOf } from '../../health/container-health.js';
+import { combine, isStoppedPart } from '../../health/combine.js';
+import { type Assessment, isHealthy } from '../../health/assessment.js';
+import { assess } from '../../health/assess.js';
 import { hasCode, ignoring } from '../../client/server-error.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import type { Condition, KubeObject, Pod } from '../../schemas/meta/object.js';
-import { SITE_LABEL } from '../../schemas/sites/site.js';
-import { isStopped, isStoppedByUser } from '../../schemas/stacks/service-actions.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { isStopped } from '../../schemas/stacks/service-actions.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
@@ -16,9 +20,9 @@ export interface StackSummary {
   readonly name: string;
   readonly namespace: string;
   readonly services: number;
-  /** Services that have all their pods ready, or have completed. */
+  /** Services that are rolled out and have all their pods ready, or have completed. */
   readonly ready: number;
-  /** Services that `stack stop` has stopped. */
+  /** Services that `stack stop` has stopped, or that are scaled to zero. */
   readonly stopped: number;
   readonly volumes: number;
   readonly createdAt: string;
@@ -49,7 +53,13 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
   });
   const stackOf = ({ metadata }: KubeObject) => metadata.labels![stackLabels.stack]!;
   const serviceKeyOf = (object: KubeObject) => `${stackOf(object)} ${object.metadata.namespace} ${serviceOf(object)}`;
-  const unobserved = new Set((await listUnobservedPods(api, { labelSelector: stackLabels.stack })).map(serviceKeyOf));
+  const unobserved = Map.groupBy(await listUnobservedPods(api, { labelSelector: stackLabels.stack }), ({ pod }) =>
+    serviceKeyOf(pod),
+  );
+  const assessService = (workload: KubeObject): Assessment => {
+    const ofPods = (unobserved.get(serviceKeyOf(workload)) ?? []).map(({ assessment }) => assessment);
+    return combine([assess(workload), ...ofPods]);
+  };
   const groups = Map.groupBy(
     objects.filter((object) => !isSiteCopy(object)),
     (object) => `${stackOf(object)} ${object.metadata.namespace}`,
@@ -57,25 +67,20 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
   return [...groups.keys()].toSorted().map((key) => {
     const members = groups.get(key)!;
     const workloads = members.filter(({ kind }) => kind !== CLAIM);
+    const assessments = workloads.map(assessService);
     return {
       name: stackOf(members[0]!),
       namespace: members[0]!.metadata.namespace!,
       services: workloads.length,
-      ready: workloads.filter((workload) => isReady(workload) && !unobserved.has(serviceKeyOf(workload))).length,
-      stopped: workloads.filter(isStoppedByUser).length,
+      ready: assessments.filter(isReady).length,
+      stopped: assessments.filter(isStoppedPart).length,
       volumes: members.length - workloads.length,
       createdAt: members.map(({ metadata }) => metadata.creationTimestamp).toSorted()[0]!,
     };
   });
 }
 
-function isReady(workload: KubeObject): boolean {
-  if (isStoppedByUser(workload)) return false;
-  const { readyReplicas, numberReady, ready } = workload['status'] ?? {};
-  return (
-    hasCondition(workload, 'Complete') || (readyReplicas ?? numberReady ?? ready ?? 0) >= (wantedPods(workload) ?? 1)
-  );
-}
+const isReady = (assessment: Assessment): boolean => isHealthy(assessment) || assessment.reason === 'Completed';
 
 /** Sorted by service, then by age. Empty if the namespace of `api` has no such stack. */
 export async function listContainers(api: StackApi, stack: string): Promise<ContainerSummary[]> {
@@ -84,7 +89,7 @@ export async function listContainers(api: StackApi, stack: string): Promise<Cont
   const withoutPods = Object.values(workloads)
     .flatMap((group = []) => group)
     .filter((workload) => !isSiteCopy(workload) && !pods.some((pod) => serviceOf(pod) === serviceOf(workload)));
-  const unobserved = new Set((await listUnobservedPods(api, selectorOf(stack))).map(({ metadata }) => metadata.uid));
+  const unobserved = new Set((await listUnobservedPods(api, selectorOf(stack))).map(({ pod }) => pod.metadata.uid));
   const ofPods = (pods as Pod[]).map((pod) => ({
     ...summarizePod(pod, services),
     ...(unobserved.has(pod.metadata.uid) && { ready: false, status: 'unknown: its node is not ready' }),
@@ -92,21 +97,20 @@ export async function listContainers(api: StackApi, stack: string): Promise<Cont
   return [...ofPods, ...withoutPods.map(summarizeWorkload)].sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : 1));
 }
 
-/** A site's node that is merely offline counts as working. */
-function isFailing({ metadata, status }: KubeObject): boolean {
-  const ready = conditionOf<Condition>(status?.conditions, 'Ready')?.status;
-  return ready === 'False' || (ready === 'Unknown' && metadata.labels?.[SITE_LABEL] === undefined);
+interface AssessedPod {
+  readonly pod: Pod;
+  readonly assessment: Assessment;
 }
 
 /** While a node's runtime is down or hangs, its pods keep their last status, because they may have survived. */
-async function listUnobservedPods(api: StackApi, selector: { readonly labelSelector: string }): Promise<Pod[]> {
+async function listUnobservedPods(api: StackApi, selector: { readonly labelSelector: string }): Promise<AssessedPod[]> {
   const nodes = (await api.listAll(['Node'], {}).catch(ignoring(403))) ?? [];
-  const failing = nodes.filter(isFailing);
-  if (failing.length === 0) return [];
-  const names = new Set(failing.map(({ metadata }) => metadata.name));
+  const unobserved = new Map(nodes.filter(isUnobservedNode).map((node) => [node.metadata.name, node]));
+  if (unobserved.size === 0) return [];
   const pods = ((await api.listAll(['Pod'], selector).catch(ignoring(403))) ?? []) as Pod[];
-  const isActive = (pod: Pod): boolean => pod.status?.phase === 'Running' && !isTerminating(pod);
-  return pods.filter((pod) => isActive(pod) && names.has(pod.spec.nodeName ?? ''));
+  return pods
+    .map((pod) => ({ pod, assessment: assessPod(pod, unobserved.get(pod.spec.nodeName ?? '')) }))
+    .filter(({ assessment }) => assessment.serving === 'unknown');
 }
 
 const orderOf = ({ service, createdAt, pod }: ContainerSummary): string => `${service} ${createdAt} ${pod}`;
@@ -120,7 +124,7 @@ function summarizePod(pod: Pod, services: readonly KubeObject[]): ContainerSumma
     pod: metadata.name,
     image: spec.containers[0]?.image ?? '',
     ...describePod(pod),
-    ready: container?.ready ?? false,
+    ready: isHealthy(assessPod(pod)),
     restarts: container?.restartCount ?? 0,
     node: spec.nodeName,
     createdAt: metadata.creationTimestamp,
@@ -130,20 +134,20 @@ function summarizePod(pod: Pod, services: readonly KubeObject[]): ContainerSumma
 
 function describePod(pod: Pod): Pick<ContainerSummary, 'state' | 'status' | 'exitCode'> {
   const { phase, reason, conditions, containerStatuses } = pod.status ?? {};
-  const { state, lastState, ready } = containerStatuses?.[0] ?? {};
+  const container = containerStatuses?.[0];
   if (isTerminating(pod)) return { state: 'stopping', status: 'stopping' };
-  if (state?.running) {
+  if (container?.state?.running) {
     const healthy = pod.spec.containers[0]?.readinessProbe ? 'healthy' : 'running';
-    return { state: 'running', status: ready ? healthy : 'running, not healthy' };
+    return { state: 'running', status: isHealthy(assessPod(pod)) ? healthy : 'running, not healthy' };
   }
-  const last = state?.terminated ?? lastState?.terminated;
+  const last = lastRunOf(container);
   const exit = { status: reason ?? (last ? describeExit(last) : 'failed'), exitCode: last?.exitCode };
   if (phase === 'Succeeded' || phase === 'Failed' || (runsOnce(pod) && last?.exitCode === 0))
     return { state: 'exited', ...exit };
   if (last) return { state: 'restarting', ...exit, status: `${exit.status}; restarting` };
   return {
     state: 'pending',
-    status: state?.waiting?.reason ?? conditionOf(conditions, 'PodScheduled')?.reason ?? 'pending',
+    status: waitingOf(container)?.reason || conditionOf(conditions, 'PodScheduled')?.reason || 'pending',
   };
 }
 

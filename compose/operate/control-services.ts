@@ -22,6 +22,7 @@ import type { ServicePlan } from '../deploy/plan.js';
 import type { Step } from '../deploy/plan-step.js';
 import { Rollout } from '../deploy/rollout.js';
 import { explainFailure } from '../deploy/rollout-failure.js';
+import { warnOfScaledDown } from '../deploy/scaled-down.js';
 import { ServiceObserver } from '../deploy/service-observer.js';
 import { type StackApi, WORKLOAD_KINDS } from '../deploy/stack-api.js';
 import { type Reporter, StackError } from '../deploy/stack-error.js';
@@ -79,6 +80,7 @@ export async function controlServices(
   }
   if (action === 'stop') return;
   const ordered = startGroups(chosen).flat();
+  warnOfScaledDown(ordered, reporter);
   const names = ordered.map(serviceNameOf);
   const plans = ordered.map((workload, index) => planStart(request, workload, names.slice(0, index)));
   const settingsOf = (one: KubeObject) =>

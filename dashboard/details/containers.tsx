@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { type WaitingCause, waitingOf } from '../../health/container-health.js';
 import type { ContainerStatus, KubeObject } from '../../schemas/meta/object.js';
 import { Age } from '../ui/age.js';
 import { Facts } from '../ui/facts.js';
@@ -7,12 +8,14 @@ import { Text } from '../ui/text.js';
 import { itemsOf, podSpecOf } from './references.js';
 import { Section } from './section.js';
 
+const TONES_WHILE_WAITING: Partial<Record<WaitingCause, Tone>> = { starting: 'progress', completed: 'neutral' };
+
 function stateOf({ state, ready }: ContainerStatus): [Tone, string] {
   if (state?.running) return ready ? ['ok', 'Running'] : ['warning', 'Not ready'];
   if (state?.terminated)
     return [state.terminated.exitCode === 0 ? 'neutral' : 'error', state.terminated.reason ?? 'Terminated'];
-  const reason = state?.waiting?.reason ?? 'Waiting';
-  return [/Creating|Initializing|Waiting/.test(reason) ? 'progress' : 'error', reason];
+  const { cause = 'starting', reason } = waitingOf({ state }) ?? {};
+  return [TONES_WHILE_WAITING[cause] ?? 'error', reason || 'Waiting'];
 }
 
 const formatQuantities = (quantities: object | undefined): string =>

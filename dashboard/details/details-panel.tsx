@@ -1,6 +1,6 @@
 import './details.css';
 import { type ReactElement, useEffect, useRef } from 'react';
-import { objectStatus } from '../../schemas/windows/object-status.js';
+import { objectStatus } from '../../health/object-status.js';
 import { ObjectActions } from '../actions/object-actions.js';
 import { permissionTo, type Target, useTarget } from '../actions/target.js';
 import { useBlocker } from '../actions/action-button.js';

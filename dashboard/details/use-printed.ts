@@ -1,4 +1,4 @@
-import type { Health } from '../../schemas/windows/object-status.js';
+import type { Health } from '../../schemas/windows/row-health.js';
 import { pathOf, type Target } from '../actions/target.js';
 import { request } from '../api/request.js';
 import { useLive, usePreviousWhileLoading } from '../data/live.js';

@@ -3,6 +3,7 @@ import type { CallDestination } from '../../runtime/services/destination-call.js
 import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
 import type { Feature } from '../feature.js';
 import { AlertReceiverController } from './alerts/alert-receiver-controller.js';
+import { createCertificateReader } from './alerts/api-certificates.js';
 
 export const problemsFeature = (): Feature => ({
   name: 'problems',
@@ -10,11 +11,15 @@ export const problemsFeature = (): Feature => ({
   queries: {
     'GET /troupe/v1/problems': async (call) => (await import('./api/list-problems.js')).listProblems(call),
   },
-  host({ bus, caches, random, kinds, containment, store }) {
+  host({ bus, caches, clock, random, kinds, containment, store }) {
     const call: CallDestination = async (...request) =>
       (await import('../../runtime/services/destination-call.js')).callDestination({ bus, caches, random }, ...request);
     return {
-      controllers: () => [new AlertReceiverController(kinds, { bus, caches, call, containment, records: store })],
+      controllers(process) {
+        const readApiCertificates = process && createCertificateReader(process.api, clock);
+        const deps = { bus, caches, call, containment, records: store, readApiCertificates };
+        return [new AlertReceiverController(kinds, deps)];
+      },
     };
   },
 });

@@ -4,7 +4,7 @@ import { type Fleet, runsControlPlane } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { describeDamage, storedPem } from '../state/stored-pems.js';
 import type { ObservedCertificate } from '../../schemas/findings/certificate-status.js';
-import { type TlsEndpoint, fetchServerCertificate } from './server-certificate.js';
+import { type TlsEndpoint, fetchServerCertificate } from '../../server/process/server-certificate.js';
 
 const renewedByNode = 'its node, after two thirds of its lifetime';
 

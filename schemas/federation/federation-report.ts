@@ -119,10 +119,16 @@ export function workReportOf(work: Work): WorkReport {
   };
 }
 
+/** The condition of a workload that runs in members or sites. While it is False, its reason is the first problem. */
+export const PROPAGATED = 'Propagated';
+
 /** The condition of a StatefulSet or DaemonSet at the hub. Its time is that of the last progress. */
 export const ROLLED_OUT = 'RolledOut';
 
-/** The condition of a workload whose pods run in members. It is False while any replica is missing there. */
+/**
+ * The condition of a workload whose pods run in members. It is False while any replica is missing there, and Unknown
+ * while a member that should run its own copy is silent.
+ */
 export const REPLICAS_AVAILABLE = 'ReplicasAvailable';
 export const shortfallReasons = { all: 'NoneAvailable', rejected: 'FailedCreate', some: 'SomeUnavailable' } as const;
 

@@ -1,4 +1,4 @@
-/** Computes and formats certificate expiry for `troupe certs` and the dashboard. Pure. */
+/** Computes and formats certificate expiry for `troupe certs`, `troupe doctor`, the problems and the dashboard. Pure. */
 
 /** The part of Node's X509Certificate that is needed. */
 interface Validity {
@@ -35,6 +35,7 @@ export const RENEWED_BY = {
 const DAY_MS = 86_400_000;
 /** Certificates are renewed months ahead, so one this close to expiry needs attention. */
 const EXPIRY_WARNING_DAYS = 30;
+export const EXPIRY_WARNING_MS = EXPIRY_WARNING_DAYS * DAY_MS;
 
 export function getCertificateStatus({ seen, ...facts }: ObservedCertificate, nowMs: number): CertificateStatus {
   if (typeof seen === 'string') return { ...facts, problem: seen };

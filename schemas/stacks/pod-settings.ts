@@ -41,9 +41,6 @@ export function platformOf({ metadata, spec }: Pod, { name, image }: Container):
   return platform && (name === '' || image === spec.containers[0]!.image) ? platform : undefined;
 }
 
-export const hasCompleted = (status: Pod['status']): boolean =>
-  status?.containerStatuses?.[0]?.state?.waiting?.reason === COMPLETED;
-
 export function tmpfsFlagsOf({ metadata }: Annotated, volume: string): string[] {
   const entry = metadata.annotations?.[TMPFS_FLAGS]?.split(' ').find((one) => one.startsWith(`${volume}=`));
   const flags = entry?.slice(volume.length + 1).split(',') ?? [];

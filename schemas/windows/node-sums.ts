@@ -1,5 +1,5 @@
 /** The protocol of `GET /troupe/v1/node-sums`: the number and the requests of the pods on each node. */
-import type { Health } from './object-status.js';
+import type { Health } from './row-health.js';
 import type { QueryScope } from './window.js';
 
 export const NODE_SUMS_PATH = '/troupe/v1/node-sums';

@@ -3,7 +3,7 @@
  * With `watch=true`, the response has one JSON object per line, of which a Status is the last.
  */
 import type { Cell, Column } from '../kinds/kind.js';
-import type { Health } from './object-status.js';
+import type { Health } from './row-health.js';
 
 export const WINDOW_PATH = '/troupe/v1/window';
 export const WINDOW_ROWS_MAX = 200;

@@ -16,8 +16,6 @@ export interface Revision {
   readonly source: ReplicaSet | ControllerRevision;
   readonly template: PodTemplateSpec;
   readonly changeCause: string | undefined;
-  /** Only ReplicaSets count their pods. */
-  readonly pods: { readonly wanted: number; readonly existing: number; readonly ready: number } | undefined;
 }
 
 const CHANGE_CAUSE = 'kubernetes.io/change-cause';
@@ -32,13 +30,12 @@ function toRevision(source: ReplicaSet | ControllerRevision): Omit<Revision, 'ti
   if (!('spec' in source)) {
     if (!source.data?.spec?.template?.spec) return undefined;
     const { $patch: _, ...template } = source.data.spec.template;
-    return { number: source.revision, source, template, changeCause, pods: undefined };
+    return { number: source.revision, source, template, changeCause };
   }
-  const { spec, status } = source;
+  const { spec } = source;
   const { 'pod-template-hash': _, ...labels } = spec.template?.metadata?.labels ?? {};
   const template = { ...spec.template, metadata: { ...spec.template?.metadata, labels } };
-  const pods = { wanted: spec.replicas ?? 0, existing: status?.replicas ?? 0, ready: status?.readyReplicas ?? 0 };
-  return { number: Number(annotations[REVISION]) || 0, source, template, changeCause, pods };
+  return { number: Number(annotations[REVISION]) || 0, source, template, changeCause };
 }
 
 /** Newest first. Candidates that the workload does not control are left out. */
@@ -51,11 +48,6 @@ export function revisionsOf(
     .flatMap((candidate) => toRevision(candidate) ?? [])
     .map((revision) => ({ ...revision, time: revisionTimeOf(revision.source.metadata, revision.number) }))
     .sort((a, b) => b.number - a.number);
-}
-
-/** After several failed rollouts in a row, the previous revision is broken too. One that still serves is preferred. */
-export function suggestRollback([, ...earlier]: readonly Revision[]): Revision | undefined {
-  return earlier.find(({ pods }) => (pods?.ready ?? 0) > 0) ?? earlier[0];
 }
 
 /** A JSON patch, which fails if the workload has been replaced since it was read. */

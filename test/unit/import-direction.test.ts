@@ -63,7 +63,7 @@ test('the agent and the control plane name Docker in no message outside its driv
 
 /** The directories whose code runs beside an open store, or in a fleet's supervisor. */
 const SERVERS =
-  /^(schemas|networking|bus|runtime|admission|actors|node-agent|gateway|client|features|migrations|server|fleet)\//;
+  /^(schemas|health|networking|bus|runtime|admission|actors|node-agent|gateway|client|features|migrations|server|fleet)\//;
 
 test('the servers start programs only through runtime/programs', (t) => {
   const importers = files.filter(

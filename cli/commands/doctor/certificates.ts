@@ -1,20 +1,17 @@
-/** Checks certificate expiry. */
+/** Checks the certificates that this machine's client depends on. */
 import { X509Certificate } from 'node:crypto';
+import { getCertificateStatus, needsAttention } from '../../../schemas/findings/certificate-status.js';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 
-const dayMs = 86_400_000;
-/** Within this many days of expiry, a restart renews the certificate. */
-const soonDays = 30;
-
-function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, fix: string): Finding {
+function checkExpiry(name: string, seen: X509Certificate, nowMs: number, fix: string): Finding {
   const about = `certificate: ${name}`;
-  if (certificate.validFromDate.getTime() > nowMs)
-    return bad(about, `is not valid before ${certificate.validFromDate.toISOString()}`, `check the clock, then ${fix}`);
-  const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
-  if (days < 0) return bad(about, `expired ${-days} days ago`, fix);
-  const message = `expires in ${days} days`;
-  return days < soonDays ? warn(about, message, fix) : ok(about, message);
+  const status = getCertificateStatus({ what: name, where: '', renewedBy: '', seen }, nowMs);
+  const { daysLeft = 0, problem } = status;
+  if (problem !== undefined) return bad(about, `is ${problem}`, `check the clock, then ${fix}`);
+  if (daysLeft < 0) return bad(about, `expired ${-daysLeft} days ago`, fix);
+  const message = `expires in ${daysLeft} days`;
+  return needsAttention(status) ? warn(about, message, fix) : ok(about, message);
 }
 
 /** The certificates of the client's kubeconfig, and the one that the server presented. */

@@ -8,7 +8,7 @@ import { parseDirectory } from '../../../server/flags/shared-flags.js';
 export function addDoctor(program: Command): void {
   const localOptions = ['data', 'fleet', 'bus', 'store'];
   withKubeconfig(program.command('doctor'), 'Check the cluster of this kubeconfig, through its API only', localOptions)
-    .description("Test each node's data path, check the security settings, and suggest fixes")
+    .description("Show problems, test each node's data path, check the security settings, and suggest fixes")
     .option(
       '--data-dir, --data <dir>',
       `Data directory of the cluster or of a gateway; if no cluster runs there, this machine's fleet is checked (default: "./.troupe")`,

@@ -35,6 +35,7 @@ import { flagFindings } from './flags.js';
 import { requestAnonymously } from './anonymous-request.js';
 import { backupFindings } from './backups.js';
 import { encryptionFindings } from './encryption.js';
+import { problemFindings } from './problems.js';
 import { snapshotFindings } from './snapshots.js';
 
 const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...flags]);
@@ -124,6 +125,7 @@ async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {
       ...certificateFindings(client, anonymous.certificate, renew),
       ...(await encryptionFindings(client)),
       ...(await backupFindings(client)),
+      ...(await problemFindings(client)),
     ];
   } finally {
     client.close();

@@ -1,4 +1,4 @@
-/** `troupe doctor`: tests the data path, checks the security settings, and suggests a fix for each problem. */
+/** `troupe doctor`: shows the problems, tests the data path, checks the security settings, and suggests fixes. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type FoundCluster, findCluster, type Place } from '../../../client/find-cluster.js';
@@ -17,6 +17,7 @@ import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
 import { readStatus } from '../../../fleet/distributed/status-file.js';
 import { partFindings } from './parts.js';
+import { problemFindings } from './problems.js';
 import { requestAnonymously } from './anonymous-request.js';
 import { serverFindings } from './servers.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -73,6 +74,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...(distributed ? partFindings(distributed) : await backupFindings(client)),
       ...snapshotFindings(directory, dataFlag(directory)),
       ...(await dataPathFindings(client)),
+      ...(await problemFindings(client)),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
     if (!run) stderr.write(separateProcessesNote);

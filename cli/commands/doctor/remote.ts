@@ -6,6 +6,7 @@ import type { MachineList } from '../../../schemas/fleet/machine-summary.js';
 import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
 import { toleranceFinding } from './availability.js';
 import { dataPathFindings } from './data-path.js';
+import { problemFindings } from './problems.js';
 import { backupFindings } from './backups.js';
 
 /** Throws one line if the API is unreachable. */
@@ -22,6 +23,7 @@ export async function remoteFindings(
       ...settings,
       ...availability,
       ...(dataPath.length > 0 ? dataPath : [ok('data path', 'simulated nodes carry no traffic')]),
+      ...(isDataPathOnly ? [] : await problemFindings(client)),
     ];
   } finally {
     client.close();

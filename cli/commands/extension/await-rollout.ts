@@ -1,5 +1,8 @@
 /** Waits for an extension's pods, and explains why they do not start. */
 import { text as readText } from 'node:stream/consumers';
+import { assessWorkload, findPodRejection } from '../../../health/workload-health.js';
+import { type WaitingCause, waitingOf } from '../../../health/container-health.js';
+import { isHealthy } from '../../../health/assessment.js';
 import { type Deployment as DeploymentObject, keyOf, type Pod as PodObject } from '../../../schemas/meta/object.js';
 import { Deployment, Pod } from '../../../sdk/definitions/built-in-kinds.js';
 import { EXTENSION_LABEL, EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
@@ -7,8 +10,7 @@ import { collectionPath } from '../../../sdk/runner/object-api.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { type ExtensionCluster, waitUntil } from './extension-cluster.js';
 
-const BAD_IMAGE = /^(ImagePullBackOff|ErrImageNeverPull|InvalidImageName)$/;
-const BAD_CONTAINER = /^(CrashLoopBackOff|CreateContainerConfigError)$/;
+const FINAL_CAUSES: readonly (WaitingCause | undefined)[] = ['image', 'config', 'crash'];
 /** How often the log of a pod that runs but is not ready is shown. */
 const LOG_EVERY_MS = 15_000;
 
@@ -23,20 +25,21 @@ const templateOf = ({ spec }: { readonly spec?: Pick<PodObject['spec'], 'volumes
   return JSON.stringify([spec?.volumes?.[0]?.configMap?.name, image, resources?.limits]);
 };
 
-function hintFor(reason: string, detail: string): string {
-  if (BAD_IMAGE.test(reason)) return '. Pass --image with an image of Node.js 26 that the nodes have or can pull';
+function hintFor(isBadImage: boolean, detail: string): string {
+  if (isBadImage) return '. Pass --image with an image of Node.js 26 that the nodes have or can pull';
   return detail === 'OOMKilled' ? '. Raise --memory' : '';
 }
 
 function problemOf({ status }: PodObject): Problem | undefined {
-  const { state, lastState } = status?.containerStatuses?.[0] ?? {};
+  const container = status?.containerStatuses?.[0];
+  const waiting = waitingOf(container);
   const unscheduled = status?.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
-  const { reason, message } = state?.waiting ?? unscheduled ?? {};
-  const { reason: cause, message: log } = lastState?.terminated ?? {};
+  const { reason, message } = waiting ?? unscheduled ?? {};
+  const { reason: cause, message: log } = container?.lastState?.terminated ?? {};
   const detail = cause === 'OOMKilled' ? cause : log?.trim().split('\n').at(-1) || cause || message;
   if (!reason || !detail) return undefined;
-  const isFinal = BAD_IMAGE.test(reason) || BAD_CONTAINER.test(reason);
-  return { isFinal, text: `${reason}: ${detail}${hintFor(reason, detail)}` };
+  const isFinal = FINAL_CAUSES.includes(waiting?.cause) && !waiting?.isFirstPullFailure;
+  return { isFinal, text: `${reason}: ${detail}${hintFor(isFinal && waiting?.cause === 'image', detail)}` };
 }
 
 async function lastLogLine({ requests }: ExtensionCluster, { metadata }: PodObject): Promise<string | undefined> {
@@ -49,12 +52,11 @@ async function lastLogLine({ requests }: ExtensionCluster, { metadata }: PodObje
 async function readRollout(cluster: ExtensionCluster, name: string) {
   const deployment = await cluster.objects.get(Deployment, keyOf(EXTENSION_NAMESPACE, name));
   if (!deployment) throw new Error(`the Deployment ${name} was deleted`);
-  const { metadata, spec, status = {} } = deployment as DeploymentObject;
-  const counts = [status.replicas, status.updatedReplicas, status.availableReplicas];
+  const { spec } = deployment as DeploymentObject;
   const pods = await cluster.list(Pod, { namespace: EXTENSION_NAMESPACE, labels: `${EXTENSION_LABEL}=${name}` });
   return {
-    isDone: status.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas),
-    failure: status.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message,
+    isDone: isHealthy(assessWorkload(deployment)),
+    failure: findPodRejection(deployment)?.message,
     pods: (pods as PodObject[]).filter(
       (pod) => !pod.metadata.deletionTimestamp && templateOf(pod) === templateOf(spec.template),
     ),

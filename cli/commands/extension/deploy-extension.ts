@@ -1,5 +1,6 @@
 /** `troupe extension deploy`. */
 import { Console } from 'node:console';
+import { hasWorkingPods } from '../../../health/assess.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { tlsSecretNameOf } from '../../../schemas/extension-names.js';
 import { keyOf, type Node as NodeObject } from '../../../schemas/meta/object.js';
@@ -75,7 +76,7 @@ async function install(extension: Extension, code: PodFiles, options: DeployOpti
       if (webhooks.length > 0) await awaitReachable(cluster, name);
     });
   } catch (error) {
-    if (deployed?.['status']?.availableReplicas > 0)
+    if (hasWorkingPods(deployed))
       await progress
         .step('Restoring the previous version', () => cluster.restore(first, existing))
         .catch((failure: Error) => progress.print(`The previous version was not restored: ${failure.message}`));

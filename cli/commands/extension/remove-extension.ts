@@ -1,4 +1,5 @@
 /** `troupe extension remove`. */
+import { hasWorkingPods } from '../../../health/assess.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { Deployment } from '../../../sdk/definitions/built-in-kinds.js';
 import { EXTENSION_LABEL, KIND_ANNOTATION } from '../../../sdk/manifests/names.js';
@@ -29,7 +30,7 @@ export async function removeExtension(name: string, options: RemoveOptions): Pro
   const [kind, isPurging] = [operatorKindOf(parts), options.purge && crds.length > 0];
   const crdNames = crds.map(({ metadata }) => metadata.name).join(', ');
   const held = kind && !options.force ? await findHeld(cluster, name, kind) : [];
-  const isRunning = parts.some((part) => part.kind === Deployment.kind && part['status']?.availableReplicas > 0);
+  const isRunning = parts.some((part) => part.kind === Deployment.kind && hasWorkingPods(part));
   const purgesHeld = isPurging && crds.some(({ spec }) => spec.names.plural === kind?.plural);
   if (held.length > 0 && !(purgesHeld && isRunning))
     throw new Error(

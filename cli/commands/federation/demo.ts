@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { assessWorkload } from '../../../health/workload-health.js';
+import { isHealthy } from '../../../health/assessment.js';
 import { Pending, waitFor } from '../../../client/wait-for.js';
 import { awaitProgram } from '../../../runtime/programs/await-program.js';
 import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
@@ -78,7 +80,7 @@ async function deploy(api: HttpMemberApi): Promise<void> {
   const timeoutMessage = (): string => "the demo's Deployment did not become available";
   await waitFor({ deadlineMs: ROLLOUT_MS, intervalMs: POLL_MS, timeoutMessage }, async () => {
     const deployment = await api.get(demoDeployment);
-    return deployment?.['status']?.availableReplicas === demoDeployment.spec.replicas || new Pending();
+    return (deployment !== undefined && isHealthy(assessWorkload(deployment))) || new Pending();
   });
 }
 

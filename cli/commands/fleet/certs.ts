@@ -15,7 +15,7 @@ import {
   RENEWED_BY,
 } from '../../../schemas/findings/certificate-status.js';
 import { fleetCertificates } from '../../../fleet/certificates/fleet-certificates.js';
-import { fetchServerCertificate } from '../../../fleet/certificates/server-certificate.js';
+import { fetchServerCertificate } from '../../../server/process/server-certificate.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface CertsOptions extends ConnectOptions {

@@ -4,7 +4,7 @@ import type { ControllerRevision, KubeObject, ReplicaSet } from '../../../schema
 import { ServerError } from '../../../client/cluster-client.js';
 import { shownName } from '../../../client/resource-types.js';
 import { restartedSpec, type Revision, revisionsOf, rollbackPatch } from '../../../schemas/workloads/revisions.js';
-import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
 import type { Session } from '../../../client/session.js';
 import { columnsOf } from '../../../server/process/table.js';
 import { commandText } from '../../../server/process/command-line.js';

@@ -2,7 +2,8 @@
 import { followInCommand } from '../../../client/follow-in-command.js';
 import { collectionOf } from '../../../client/resource-types.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { hasRollouts, type RolloutStatus, rolloutStatusOf } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
+import { type RolloutStatus, rolloutStatusOf } from './rollout-wording.js';
 import type { Session } from '../../../client/session.js';
 import { timeoutMs } from './timeout-option.js';
 

@@ -1,4 +1,5 @@
 /** The pods that this machine's node has paused. They come from its agent's file, because it is usually offline. */
+import { waitingOf } from '../../../health/container-health.js';
 import type { AgentState } from '../../../node-agent/node/agent-state.js';
 import { pausedContainersOf } from '../../../schemas/kinds/pod/paused-containers.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
@@ -18,7 +19,7 @@ export async function readPausedPods(state: AgentState): Promise<PausedPod[] | u
   const paused = pods.flatMap(({ metadata: { namespace = '', name, deletionTimestamp }, status }) => {
     const [container] = pausedContainersOf(status);
     if (!container || deletionTimestamp || isTerminalPhase(status?.phase)) return [];
-    return [{ namespace, name, cause: container.state?.waiting?.message?.trim() ?? '' }];
+    return [{ namespace, name, cause: waitingOf(container)?.message?.trim() ?? '' }];
   });
   return paused.length > 0 ? paused : undefined;
 }

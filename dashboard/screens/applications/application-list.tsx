@@ -1,7 +1,8 @@
 import { type ReactElement, useMemo, useState } from 'react';
 import { Link } from 'wouter';
-import type { ObjectStatus } from '../../../schemas/windows/object-status.js';
-import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
+import type { ObjectStatus } from '../../../schemas/windows/row-health.js';
+import { hasRollouts } from '../../../health/workload-health.js';
+import { type ReplicaCounts, replicaCountsOf, updatedReadyOf } from '../../../health/replica-counts.js';
 import { useNamespaces } from '../../shell/namespaces.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
 import { Age } from '../../ui/age.js';
@@ -14,11 +15,11 @@ import { Empty, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { Status } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
-import { useProblems } from '../overview/use-problems.js';
 import { imagesOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
 import { type Application, applicationPath, faultNote, groupApplications, statusOf, toneOf } from './application.js';
 import { FirstSteps } from './first-steps.js';
 import { displayNameOf, isStack } from './stack.js';
+import { useApplicationProblems } from './use-application-problems.js';
 import { useWorkloads } from './use-workloads.js';
 
 type Row = Application & ObjectStatus & { readonly images: string; readonly faults: string };
@@ -26,9 +27,12 @@ type Row = Application & ObjectStatus & { readonly images: string; readonly faul
 const PAGE_SIZE = 50;
 
 function readyText({ workloads, faults }: Row): string {
-  const counts = workloads.filter(({ kind }) => hasRollouts(kind)).map(podCountsOf);
-  const total = (field: 'ready' | 'wanted') => counts.reduce((sum, count) => sum + count[field], 0);
-  return counts.length > 0 ? `${total('ready')}/${total('wanted')}${faults}` : '–';
+  const counts = workloads.filter(({ kind }) => hasRollouts(kind)).map(replicaCountsOf);
+  if (counts.length === 0) return '–';
+  const total = (count: (own: ReplicaCounts) => number) => counts.reduce((sum, own) => sum + count(own), 0);
+  // The row shows the images of the new version, so it must say when the ready pods run another one.
+  const old = total((own) => own.ready - updatedReadyOf(own));
+  return `${total(({ ready }) => ready)}/${total(({ wanted }) => wanted)}${old > 0 ? `, ${old} old` : ''}${faults}`;
 }
 
 const kindsText = ({ workloads }: Row): string =>
@@ -78,13 +82,13 @@ const COLUMNS: readonly Column<Row>[] = [
 export function ApplicationList(): ReactElement {
   const namespaces = useNamespaces();
   const { data, error } = useWorkloads({ namespaces });
-  const problems = useProblems(namespaces, { withLogs: false }).data?.problems;
+  const problems = useApplicationProblems(namespaces, data?.items, { withLogs: false });
   const [[filter, setFilter], [show, setShow]] = [useQueryParam('filter'), useQueryParam('show', 'all')];
   const view = [filter, show, ...namespaces].join('\n');
   const [page, setPage] = useState({ view, offset: 0 });
   const offset = page.view === view ? page.offset : 0;
   const all = useMemo(() => {
-    const byNamespace = Map.groupBy(problems ?? [], ({ owner }) => owner.namespace);
+    const byNamespace = Map.groupBy(problems, ({ owner }) => owner.namespace);
     return groupApplications(data?.items ?? []).map(
       (application): Row => ({
         ...application,

@@ -1,7 +1,7 @@
 /** One application: its tree, rollouts, logs, usage and events. */
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
 import type { Live } from '../../data/live.js';
 import { useShortcut } from '../../shell/shortcuts.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
@@ -15,13 +15,13 @@ import { Tabs } from '../../ui/tabs.js';
 import { plural } from '../../ui/text.js';
 import { setUrlLogFilter } from '../logs/use-log-filter.js';
 import { ProblemList } from '../overview/problem-list.js';
-import { useProblems } from '../overview/use-problems.js';
 import { workloadId } from '../rollouts/workload.js';
 import { type Application, groupApplications, INSTANCE_LABEL, problemsOf, statusOf, toneOf } from './application.js';
 import { originOf } from './application-origin.js';
 import { EventsTab, LogsTab, MERGED_LOGS_MAX, MetricsTab, RolloutsTab } from './application-tabs.js';
 import { displayNameOf, isStack, isStackService } from './stack.js';
 import { StackServices } from './stack-services.js';
+import { useApplicationProblems } from './use-application-problems.js';
 import { useWorkloads } from './use-workloads.js';
 import { WorkloadTree } from './workload-tree.js';
 import { StackButtons } from '../../stacks/stack-buttons.js';
@@ -70,7 +70,7 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
   const [[tabText], [id]] = [useQueryParam('tab'), useQueryParam('workload')];
   const { data: application, error, isLoading, jobs } = useApplication(namespace, name, id);
   const tab = TABS.find((each) => each.id === tabText)?.id ?? 'overview';
-  const problems = useProblems([namespace], { withLogs: true }).data?.problems ?? [];
+  const problems = useApplicationProblems([namespace], application?.workloads, { withLogs: true });
   useShortcut('l', 'Show the logs', () => setQueryParams({ tab: 'logs' }));
   if (!application) {
     const missing = (

@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
 import { stackLabels } from '../../../schemas/stacks/stack-labels.js';
-import { podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
+import { replicaCountsOf, updatedReadyOf } from '../../../health/replica-counts.js';
 import { resources } from '../../data/resource.js';
 import { cellText, useWindow } from '../../data/use-window.js';
 import { Card } from '../../ui/card.js';
@@ -34,14 +34,15 @@ export function RolloutsTab({
 }): ReactElement {
   if (!workload)
     return <Empty title="No rollouts">Only Deployments, StatefulSets and DaemonSets have revisions.</Empty>;
-  const { wanted, ready, updated } = podCountsOf(workload);
+  const counts = replicaCountsOf(workload);
+  const { wanted, ready } = counts;
   return (
     <Stack>
       <WorkloadCard workload={workload} problems={problems}>
         <Grid min={220}>
           {(
             [
-              ['Updated pods', updated, ''],
+              ['Updated and ready pods', updatedReadyOf(counts), ''],
               ['Ready pods', ready, faultNote([workload], problems)],
             ] as const
           ).map(([label, value, note]) => (

@@ -1,13 +1,15 @@
-/** Groups workloads into applications, and judges their health. */
+/** Groups workloads into applications, and words their health. */
+import { assess } from '../../../health/assess.js';
+import { combine } from '../../../health/combine.js';
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem, ProblemObject } from '../../../schemas/problems/problem.js';
-import { type Health, HEALTHS, objectStatus, type ObjectStatus } from '../../../schemas/windows/object-status.js';
-import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
-import { typeOf } from '../../data/resource.js';
+import { statusOfAssessment, workloadStatus } from '../../../health/object-status.js';
+import { type Health, HEALTHS, type ObjectStatus } from '../../../schemas/windows/row-health.js';
 import type { Tone } from '../../ui/status.js';
 import { titleOf } from '../overview/use-problems.js';
-import { podTemplateOf, resourceOf } from '../rollouts/workload.js';
-import { displayNameOf, isStack, isStoppedService, stackOf } from './stack.js';
+import { podTemplateOf } from '../rollouts/workload.js';
+import type { ApplicationProblem } from './relations.js';
+import { displayNameOf, isStack, stackOf } from './stack.js';
 
 export const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 
@@ -45,10 +47,17 @@ export function groupApplications(workloads: readonly KubeObject[]): Application
     }));
 }
 
-/** Problems are reported for the top owner, which may be the object of an operator. */
-export function problemsOf(workloads: readonly KubeObject[], problems: readonly Problem[]): Problem[] {
-  return problems.filter(({ owner }) =>
+/**
+ * Problems are reported for the top owner, which may be the object of an operator. Those of the Services and routes in
+ * front of the workloads are included.
+ */
+export function problemsOf(
+  workloads: readonly KubeObject[],
+  problems: readonly ApplicationProblem[],
+): ApplicationProblem[] {
+  return problems.filter(({ owner, behind }) =>
     workloads.some((workload) => {
+      if (behind?.includes(workload.metadata.uid)) return true;
       const {
         kind,
         metadata: { namespace, name },
@@ -67,30 +76,26 @@ export function faultNote(workloads: readonly KubeObject[], problems: readonly P
   return count > 0 ? `, ${count} with a fault` : '';
 }
 
-export function jobStatusOf({ kind, spec, status }: KubeObject): ObjectStatus {
-  const has = (type: string) =>
-    status?.conditions?.some(
-      (condition: { type: string; status: string }) => condition.type === type && condition.status === 'True',
-    );
-  if (has('Failed')) return { status: 'Failed', health: 'error' };
-  if (has('Complete')) return { status: 'Complete', health: 'neutral' };
-  if (spec.suspend) return { status: 'Suspended', health: 'neutral' };
-  return { status: kind === 'CronJob' ? 'Scheduled' : 'Running', health: 'ok' };
-}
-
 export const statusOfProblem = (problem: Problem): ObjectStatus => ({
   status: titleOf(problem),
   health: problem.severity === 'critical' ? 'error' : 'warning',
 });
 
+/** An application's page has room for more than the single word of a table. */
+const LONG_WORDS = new Map([
+  ['Paused', 'Rollout paused'],
+  ['PartlyStopped', 'Partly stopped'],
+  ['ScaledDown', 'Scaled to zero'],
+  ['NoNodes', 'No nodes'],
+  ['NotPropagated', 'Not propagated'],
+  ['CreateFailed', 'Pods rejected'],
+]);
+
 /** The worst status of the workloads. A problem takes precedence, because it names the cause. */
 export function statusOf(workloads: readonly KubeObject[], problems: readonly Problem[]): ObjectStatus {
   const found = problemsOf(workloads, problems).map(statusOfProblem);
-  const own = workloads.map((workload) =>
-    hasRollouts(workload.kind) ? objectStatus(typeOf(resourceOf(workload)), workload, '') : jobStatusOf(workload),
-  );
-  const worst = [...found, ...own].sort((a, b) => HEALTHS.indexOf(a.health) - HEALTHS.indexOf(b.health))[0]!;
-  if (workloads.some(isStoppedService) && ['ok', 'neutral'].includes(worst.health))
-    return { status: worst.health === 'ok' ? 'Partly stopped' : 'Stopped', health: 'neutral' };
-  return worst.status === 'Paused' ? { ...worst, status: 'Rollout paused' } : worst;
+  const paused = workloads.map(workloadStatus).filter(({ status }) => status === 'Paused');
+  const candidates = [...found, ...paused, statusOfAssessment(combine(workloads.map(assess)))];
+  const worst = candidates.sort((a, b) => HEALTHS.indexOf(a.health) - HEALTHS.indexOf(b.health))[0]!;
+  return { ...worst, status: LONG_WORDS.get(worst.status) ?? worst.status };
 }

@@ -1,4 +1,5 @@
 /** Finds the objects that route to a workload and those that it mounts. */
+import type { Problem } from '../../../schemas/problems/problem.js';
 import { referencedConfig } from '../../../schemas/kinds/pod/pod-config-references.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
@@ -11,6 +12,39 @@ export interface Relation {
   readonly name: string;
   readonly details: readonly string[];
 }
+
+/** A problem of a Service or a route has the UIDs of the workloads behind it. */
+export type ApplicationProblem = Problem & { readonly behind?: readonly string[] };
+
+interface TrafficObjects {
+  readonly workloads: readonly KubeObject[];
+  readonly services: readonly Service[];
+  readonly routes: readonly RouteRow[];
+}
+
+export const HTTP_ROUTES = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'httproutes' };
+export const TRAFFIC_KINDS: readonly string[] = ['Service', 'Ingress', 'HTTPRoute'];
+
+/** Gives each problem of a Service or a route the workloads that its requests are meant for. */
+export function attributeProblems(problems: readonly Problem[], objects: TrafficObjects): ApplicationProblem[] {
+  const workloads = Map.groupBy(objects.workloads, ({ metadata }) => metadata.namespace);
+  return problems.map((problem) => {
+    const { kind, namespace, name } = problem.owner;
+    if (!TRAFFIC_KINDS.includes(kind)) return problem;
+    const routes = objects.routes.filter(
+      (row) => row.kind === kind && row.source.namespace === namespace && row.source.name === name,
+    );
+    const names = kind === 'Service' ? [name] : routes.flatMap(({ backends }) => backends.map(serviceNameIn));
+    const services = objects.services.filter(
+      ({ metadata }) => metadata.namespace === namespace && names.includes(metadata.name),
+    );
+    const behind = (workloads.get(namespace) ?? []).filter((workload) => servicesOf(workload, services).length > 0);
+    return { ...problem, behind: behind.map(({ metadata }) => metadata.uid) };
+  });
+}
+
+/** A backend is written as `web:80`. */
+const serviceNameIn = (backend: string): string => backend.split(':')[0]!;
 
 /** A Service without a selector selects nothing. */
 export function servicesOf(workload: KubeObject, services: readonly Service[]): Relation[] {
@@ -34,7 +68,7 @@ export function servicesOf(workload: KubeObject, services: readonly Service[]): 
 /** The Ingresses and HTTPRoutes that have one of the Services as a backend. */
 export function routesTo(services: readonly Relation[], rows: readonly RouteRow[]): Relation[] {
   const own = rows.filter(({ backends }) =>
-    backends.some((backend) => services.some(({ name }) => name === backend.split(':')[0])),
+    backends.some((backend) => services.some(({ name }) => name === serviceNameIn(backend))),
   );
   return [...Map.groupBy(own, ({ kind, source }) => `${kind}/${source.name}`).values()].map((group) => ({
     kind: group[0]!.kind,

@@ -2,7 +2,8 @@
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
-import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
+import { replicaCountsOf } from '../../../health/replica-counts.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Card } from '../../ui/card.js';
 import { Status } from '../../ui/status.js';
@@ -45,7 +46,7 @@ export function StackServices({
       header: 'Pods ready',
       wide: true,
       cell: (workload) => {
-        const { ready, wanted } = podCountsOf(workload);
+        const { ready, wanted } = replicaCountsOf(workload);
         return (
           <span className="numeric">
             {hasRollouts(workload.kind) ? `${ready}/${wanted}${faultNote([workload], problems)}` : '–'}

@@ -1,7 +1,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
-import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
 import { ActionButton } from '../../actions/action-button.js';
 import { RestartButton, ScaleButton } from '../../actions/object-actions.js';
 import { Card } from '../../ui/card.js';

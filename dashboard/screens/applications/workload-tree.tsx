@@ -1,8 +1,11 @@
 /** The way of a request to a workload's pods: Ingress, Service, workload, revision, pod. */
 import type { ReactElement, ReactNode } from 'react';
+import { podsOfRevision } from '../../../health/revision-health.js';
+import { workloadStatus } from '../../../health/object-status.js';
 import { controllerOf, type KubeObject, type Service } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
-import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
+import { replicaCountsOf } from '../../../health/replica-counts.js';
 import type { Live } from '../../data/live.js';
 import { resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';
@@ -14,9 +17,9 @@ import { Text } from '../../ui/text.js';
 import { httpRouteRows, ingressRows } from '../network/routes.js';
 import { useRevisions } from '../rollouts/use-revisions.js';
 import { imagesOf, podSelectorOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
-import { faultNote, jobStatusOf } from './application.js';
+import { faultNote, statusOfProblem, toneOf } from './application.js';
 import { PodGroup } from './pod-group.js';
-import { bindMountsOf, mountsOf, type Relation, routesTo, servicesOf } from './relations.js';
+import { bindMountsOf, HTTP_ROUTES, mountsOf, type Relation, routesTo, servicesOf } from './relations.js';
 import { WorkloadCard } from './workload-card.js';
 
 interface WorkloadTreeProps {
@@ -26,7 +29,6 @@ interface WorkloadTreeProps {
   readonly jobs: readonly KubeObject[];
 }
 
-const HTTP_ROUTES = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'httproutes' };
 const GROUPS_MAX = 4;
 const DETAILS_MAX = 3;
 const RELATIONS_MAX = 8;
@@ -48,18 +50,18 @@ export function WorkloadTree({ workload, problems, jobs }: WorkloadTreeProps): R
     ...(allIngresses.data?.items.flatMap(ingressRows) ?? []),
     ...routes.flatMap(httpRouteRows),
   ]);
-  const { ready, wanted } = podCountsOf(workload);
+  const { ready, wanted } = replicaCountsOf(workload);
   const detail = hasRollouts(kind)
     ? `${ready} of ${wanted} pods ready${faultNote([workload], problems)}`
-    : (workload['spec'].schedule ?? jobStatusOf(workload).status);
+    : (workload['spec'].schedule ?? workloadStatus(workload).status);
   const mounts = mountsOf(workload);
   const binds = bindMountsOf(workload);
   const omitted = Math.max(0, mounts.length - RELATIONS_MAX) + Math.max(0, binds.length - RELATIONS_MAX);
   return (
     <WorkloadCard workload={workload} problems={problems}>
       <ol className="tree" aria-label={`From Ingress to the pods of ${name}`}>
-        <Stage kind="Ingress" namespace={namespace} relations={ingresses} list={allIngresses} />
-        <Stage kind="Service" namespace={namespace} relations={services} list={allServices} />
+        <Stage kind="Ingress" namespace={namespace} relations={ingresses} list={allIngresses} problems={problems} />
+        <Stage kind="Service" namespace={namespace} relations={services} list={allServices} problems={problems} />
         <li className="tree-stage" data-linked>
           <TreeNode namespace={namespace} relation={{ kind, name, details: [detail] }}>
             {mounts.length + binds.length > 0 && (
@@ -95,18 +97,22 @@ function Stage({
   namespace,
   relations,
   list,
+  problems,
 }: {
   kind: string;
   namespace: string;
   relations: readonly Relation[];
   list: Live<{ isTruncated: boolean }>;
+  problems: readonly Problem[];
 }): ReactElement {
   const unknown =
     list.error?.code === 403 ? 'no permission' : list.error || list.data?.isTruncated ? 'unknown' : undefined;
   return (
     <li className="tree-stage" data-linked={relations.length > 0 || undefined}>
       {relations.slice(0, RELATIONS_MAX).map((relation) => (
-        <TreeNode key={`${relation.kind}/${relation.name}`} namespace={namespace} relation={relation} />
+        <TreeNode key={`${relation.kind}/${relation.name}`} namespace={namespace} relation={relation}>
+          <ProblemMark relation={relation} problems={problems} />
+        </TreeNode>
       ))}
       {relations.length > RELATIONS_MAX && (
         <span className="muted small">and {relations.length - RELATIONS_MAX} more</span>
@@ -117,6 +123,14 @@ function Stage({
       )}
     </li>
   );
+}
+
+/** Marks the step at which requests fail. */
+function ProblemMark({ relation, problems }: { relation: Relation; problems: readonly Problem[] }): ReactNode {
+  const problem = problems.find(({ owner }) => owner.kind === relation.kind && owner.name === relation.name);
+  if (!problem) return undefined;
+  const { status, health } = statusOfProblem(problem);
+  return <Badge tone={toneOf(health)}>{status}</Badge>;
 }
 
 function TreeNode({
@@ -161,7 +175,10 @@ function RevisionGroups({ workload }: { workload: KubeObject }): ReactElement {
         {images()}
       </PodGroup>
     );
-  const active = revisions.filter(({ pods }, at) => at === 0 || pods?.existing || pods?.wanted);
+  const active = revisions.filter((revision, at) => {
+    const pods = podsOfRevision(revision);
+    return at === 0 || pods?.existing || pods?.wanted;
+  });
   return (
     <>
       {active.slice(0, GROUPS_MAX).map(({ number, source, template }, at) => (
@@ -195,7 +212,7 @@ function JobGroups({ cronJob, jobs }: { cronJob: KubeObject; jobs: readonly Kube
             to={{ resource: 'jobs.batch', namespace, name: job.metadata.name }}
           />
           <span className="muted small">
-            {jobStatusOf(job).status}, <Age time={job.metadata.creationTimestamp} ago />
+            {workloadStatus(job).status}, <Age time={job.metadata.creationTimestamp} ago />
           </span>
         </PodGroup>
       ))}

@@ -5,7 +5,8 @@ import type { Pod } from '../../../schemas/meta/object.js';
 import { amountText } from '../../../schemas/placement/amounts.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { NodeSum, ResourceAmounts } from '../../../schemas/windows/node-sums.js';
-import { type Health, type ObjectStatus, objectStatus } from '../../../schemas/windows/object-status.js';
+import { objectStatus } from '../../../health/object-status.js';
+import type { Health, ObjectStatus } from '../../../schemas/windows/row-health.js';
 import type { Tone } from '../../ui/status.js';
 
 export const GROUPINGS = [

@@ -2,7 +2,7 @@
 import { type ReactElement, useId, useState } from 'react';
 import { Link } from 'wouter';
 import { CONTROL_PLANE_KIND, type Problem, type ProblemObject } from '../../../schemas/problems/problem.js';
-import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
 import { useObject } from '../../data/use-object.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';

@@ -1,6 +1,6 @@
 /** Turns the server's columns into those of the table, and adds Status and Namespace. */
 import { type ReactElement, useRef } from 'react';
-import type { Health } from '../../../schemas/windows/object-status.js';
+import type { Health } from '../../../schemas/windows/row-health.js';
 import {
   type AgeCell,
   SORT_BY_HEALTH,

@@ -1,6 +1,7 @@
 /** The buttons of `kubectl rollout`. */
 import type { ReactElement } from 'react';
-import { type Revision, suggestRollback } from '../../../schemas/workloads/revisions.js';
+import { suggestRollback } from '../../../health/revision-health.js';
+import type { Revision } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ActionButton, type Needs } from '../../actions/action-button.js';
 import { patchSpec } from '../../actions/change-object.js';

@@ -1,5 +1,6 @@
 /** A workload's revisions, and the differences between any two. */
 import { type ReactElement, Suspense } from 'react';
+import { podsOfRevision } from '../../../health/revision-health.js';
 import type { Revision } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { lazyComponent } from '../../shell/screens.js';
@@ -77,13 +78,16 @@ export function RolloutHistory({ workload }: { workload: KubeObject }): ReactEle
         </span>
       ),
     },
-    ...(newest.pods
+    ...(podsOfRevision(newest)
       ? [
           {
             header: 'Ready',
             align: 'right',
             wide: true,
-            cell: ({ pods }: Revision) => (pods?.existing ? `${pods.ready}/${pods.existing}` : '–'),
+            cell: (revision: Revision) => {
+              const pods = podsOfRevision(revision);
+              return pods?.existing ? `${pods.ready}/${pods.existing}` : '–';
+            },
           } as const,
         ]
       : []),

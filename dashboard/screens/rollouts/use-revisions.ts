@@ -1,7 +1,7 @@
 import { useMemo } from 'react';
 import { type Revision, revisionsOf } from '../../../schemas/workloads/revisions.js';
 import type { ControllerRevision, KubeObject, ReplicaSet } from '../../../schemas/meta/object.js';
-import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
+import { hasRollouts } from '../../../health/workload-health.js';
 import type { Live } from '../../data/live.js';
 import { type Resource, resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';

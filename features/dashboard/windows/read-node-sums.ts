@@ -1,7 +1,7 @@
 /** GET /troupe/v1/node-sums. It counts the pods that the user may list, and describes nodes if they may be listed. */
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import type { NodeSum, NodeSums, NodeSumsChange } from '../../../schemas/windows/node-sums.js';
-import type { Health } from '../../../schemas/windows/object-status.js';
+import type { Health } from '../../../schemas/windows/row-health.js';
 import type { QueryScope } from '../../../schemas/windows/window.js';
 import { isImpersonating } from '../../../gateway/access/impersonation/impersonation-headers.js';
 import type { ApiResponse } from '../../../gateway/api-request.js';

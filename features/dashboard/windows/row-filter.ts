@@ -1,5 +1,5 @@
 /** The text search and the counts of a window. Pure. */
-import { HEALTHS } from '../../../schemas/windows/object-status.js';
+import { HEALTHS } from '../../../schemas/windows/row-health.js';
 import type { StatusCount } from '../../../schemas/windows/window.js';
 import type { Row } from './row.js';
 import { isPausePoint, type Sliced } from '../../../runtime/process/slicer.js';

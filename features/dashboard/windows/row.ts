@@ -5,7 +5,8 @@ import { DEFERRED_NOW, parseDeferredAge } from '../../../schemas/meta/human-dura
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { NodeFacts, ResourceAmounts } from '../../../schemas/windows/node-sums.js';
-import { type ObjectStatus, objectStatus } from '../../../schemas/windows/object-status.js';
+import { objectStatus } from '../../../health/object-status.js';
+import type { ObjectStatus } from '../../../schemas/windows/row-health.js';
 import type { WindowCell } from '../../../schemas/windows/window.js';
 import { cellsOf } from '../../../gateway/table.js';
 

@@ -2,7 +2,7 @@
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { Column } from '../../../schemas/kinds/kind.js';
 import { isQuantity, milliOf } from '../../../schemas/meta/quantity.js';
-import { HEALTHS } from '../../../schemas/windows/object-status.js';
+import { HEALTHS } from '../../../schemas/windows/row-health.js';
 import { SORT_BY_HEALTH, SORT_BY_NAMESPACE, type WindowCell } from '../../../schemas/windows/window.js';
 import type { Row } from './row.js';
 

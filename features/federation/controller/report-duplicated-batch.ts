@@ -1,4 +1,5 @@
 /** Writes the status of a Job or CronJob that runs in several members. */
+import { countOf } from '../../../health/replica-counts.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { PlacementProblem } from '../../../schemas/federation/placement.js';
 import { REPLICAS_AVAILABLE, shortfallReasons } from '../../../schemas/federation/federation-report.js';
@@ -7,11 +8,12 @@ import type { Condition, Job, KubeObject } from '../../../schemas/meta/object.js
 import { formatTime } from '../../../schemas/meta/time.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
 import { hasFinished } from './allocation/place-whole.js';
+import { batchFailures } from './batch-failures.js';
 import type { Member } from './members.js';
 import { deliveryProblems, isAcceptedBy, type ObjectResult, type ObjectState, retryNoteOf } from './object-plan.js';
 import { listNames, problemOf } from './problems.js';
 import { cronJobStatusOf, jobStatusOf } from './sites/batch-status.js';
-import { conditionIn, countOf } from './status/member-progress.js';
+import { conditionIn } from './status/member-progress.js';
 import { writeStatus } from './status/write-status.js';
 
 /** Such a Job must not finish before an unreachable member has run it, because that member would never get it. */
@@ -50,16 +52,6 @@ function withUnstarted(job: Job, status: JobStatus, names: readonly string[], no
   return { ...status, conditions: setCondition(before && [before], condition, formatTime(nowMs)) };
 }
 
-/** Whether a member's CronJob has ended its last run without success. */
-function hasLastRunFailed({
-  lastScheduleTime,
-  lastSuccessfulTime = '',
-  active,
-}: Record<string, unknown> = {}): boolean {
-  const isIdle = !Array.isArray(active) || active.length === 0;
-  return isIdle && typeof lastScheduleTime === 'string' && String(lastSuccessfulTime) < lastScheduleTime;
-}
-
 export async function reportDuplicatedBatch(
   state: ObjectState,
   members: readonly Member[],
@@ -78,7 +70,6 @@ export async function reportDuplicatedBatch(
   const statuses = counted.map((member) => checkedStatus(statusIn(member)));
   const namesOf = (holds: (member: Member) => boolean) => counted.filter(holds).map(({ name }) => name);
   const unstarted = namesOf((member) => member.isActive && !hasStarted(checkedStatus(statusIn(member))));
-  const failedRuns = isJob ? [] : namesOf((member) => hasLastRunFailed(statusIn(member)));
   const status = isJob
     ? withUnstarted(object as Job, jobStatusOf(object as Job, statuses), unstarted, nowMs)
     : withActiveJobs(
@@ -90,17 +81,7 @@ export async function reportDuplicatedBatch(
       state,
       members.filter((member) => !member.isFenced && !isFinished(member)),
     ),
-    ...problemOf(
-      'JobFailed',
-      namesOf((member) => has(member, 'Failed')),
-      (names) => `the Job failed in ${names}`,
-    ),
-    // A run that failed in all members shows in the CronJob's own status.
-    ...problemOf(
-      'JobFailed',
-      failedRuns.length < counted.length ? failedRuns : [],
-      (names) => `its last run failed in ${names}`,
-    ),
+    ...batchFailures(state, counted),
     ...problemOf(
       'WaitingForMembers',
       namesOf((member) => !member.isActive && !isFinished(member)),

@@ -1,4 +1,5 @@
 /** Sums a workload's progress in its members, and writes the status of the hub's object. */
+import { keptPodsOf } from '../../../health/replica-counts.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { isForSites } from '../../../schemas/federation/federated-namespace.js';
@@ -25,7 +26,7 @@ import { problemWithCause } from './problems.js';
 import { reportDuplicatedBatch } from './report-duplicated-batch.js';
 import { customWorkloadStatusOf } from './status/custom-workload-status.js';
 import { progressDeadlineMs } from './status/deployment-conditions.js';
-import { conditionIn, type Progress, progressOf } from './status/member-progress.js';
+import { conditionIn, hasRolledOut, type Progress, progressOf } from './status/member-progress.js';
 import { combineCounts, describeRollout } from './status/replica-counts.js';
 import { RevisionSets } from './status/revision-sets.js';
 import { type WorkloadReport, workloadStatusOf } from './status/workload-status.js';
@@ -54,13 +55,13 @@ function progressByMember({ source, renderer, works }: ObjectState, assignment: 
   );
 }
 
-/** A StatefulSet's partition, and the strategy OnDelete, keep old pods on purpose. */
-function isSettled({ type, object }: Source, progress: Progress): boolean {
-  if (type !== 'statefulsets.apps') return progress.isComplete;
-  const { isObserved, desired, replicas, updated, available } = progress;
-  const { type: strategy, rollingUpdate } = object['spec'].updateStrategy ?? {};
-  const kept: number = strategy === 'OnDelete' ? desired : (rollingUpdate?.partition ?? 0);
-  return isObserved && replicas === desired && available >= desired && updated >= desired - kept;
+const isSettled = ({ kind, object }: Source, progress: Progress): boolean =>
+  hasRolledOut(progress, kind.custom ? 0 : keptPodsOf(object, progress.desired));
+
+/** Their copies are left out of the counts. A fenced member is known to run nothing that counts. */
+function silentMembersOf({ mode, members }: Assignment): string[] {
+  if (mode !== 'Duplicate') return [];
+  return members.filter(({ isActive, isFenced }) => !isActive && !isFenced).map(({ name }) => name);
 }
 
 function describeRejectedPods({ works }: ObjectState, members: readonly Member[]): string | undefined {
@@ -105,6 +106,7 @@ function reportOf(state: ObjectState, assignment: Assignment, context: ReportCon
     problems: isFinished ? [] : problems,
     failure: (halt ?? timeout)?.message,
     rejection: describeRejectedPods(state, members),
+    silentMembers: silentMembersOf(assignment),
     ownerStatus: ownerWork?.object?.status,
     nowMs: context.clock.now(),
   };

@@ -2,6 +2,12 @@
  * Troupe's alert rules. Those that mean the same as one of kubernetes-mixin have its name, so that existing routes and
  * runbooks apply. Every selector names its job, because an application's pod can serve any series.
  */
+import {
+  type ProblemReason,
+  problemReasons,
+  type Severity as ProblemSeverity,
+} from '../../../schemas/problems/problem.js';
+
 export interface AlertRule {
   readonly alert: string;
   readonly expr: string;
@@ -14,12 +20,19 @@ export interface RuleFile {
   readonly groups: readonly { readonly name: string; readonly rules: readonly AlertRule[] }[];
 }
 
-type Severity = 'critical' | 'warning' | 'info';
+type Severity = ProblemSeverity | 'info';
 
 /** In a description, `<name>` stands for a label. */
 function rule(alert: string, severity: Severity, duration: string, expr: string, text: string): AlertRule {
   const description = text.replaceAll(/<(\w+)>/g, '{{ $labels.$1 }}');
   return { alert, expr, ...(duration && { for: duration }), labels: { severity }, annotations: { description } };
+}
+
+const severityOf = (reason: ProblemReason): Severity => problemReasons[reason][1];
+
+/** The rule for something that `troupe problems` also reports. Both have the same alert name and severity. */
+function problemRule(reason: ProblemReason, duration: string, expr: string, text: string): AlertRule {
+  return rule(problemReasons[reason][0], severityOf(reason), duration, expr, text);
 }
 
 const of =
@@ -37,52 +50,56 @@ const crashLoop = (name: string) =>
 const hpa = (name: string, matchers?: string) => kube(`horizontalpodautoscaler_${name}`, matchers);
 const isSteady = (series: string) => `changes(${kube(series)}[2m]) == 0`;
 const uncordoned = `and on (node) ${kube('node_spec_unschedulable')} == 0`;
+const volumesWithFreeFraction = (comparison: string): string =>
+  `${kubelet('kubelet_volume_stats_available_bytes')} / ${kubelet('kubelet_volume_stats_capacity_bytes')} ${comparison} unless on (namespace, persistentvolumeclaim) (${kube('persistentvolumeclaim_access_mode', 'access_mode="ReadOnlyMany"')} or ${kube('persistentvolumeclaim_labels', 'label_excluded_from_alerts="true"')})`;
 const skipped = 'troupe_skipped_items_total{job=~"apiserver|troupe-host|kubelet"}';
 const fileSystems = 'fstype!~"tmpfs|overlay|squashfs|ramfs"';
 
 // biome-ignore format: one rule per paragraph
 const workloads = [
-  rule('KubePodCrashLooping', 'warning', '5m', `${crashLoop('container')} or ${crashLoop('init_container')}`,
+  problemRule('CrashLoop', '5m', `${crashLoop('container')} or ${crashLoop('init_container')}`,
     'Container <container> of pod <namespace>/<pod> keeps crashing. See `kubectl logs --previous`.'),
-  rule('KubeContainerOOMKilled', 'warning', '', `${kube('pod_container_status_last_terminated_reason', 'reason="OOMKilled"')} and ignoring (reason) time() - ${kube('pod_container_status_last_terminated_timestamp')} < 600`,
+  problemRule('OOMKilled', '', `${kube('pod_container_status_last_terminated_reason', 'reason="OOMKilled"')} and ignoring (reason) time() - ${kube('pod_container_status_last_terminated_timestamp')} < 600`,
     'Container <container> of pod <namespace>/<pod> ran out of memory. Raise its limit.'),
-  rule('KubeContainerWaiting', 'warning', '10m', `max by (namespace, pod, container) (${waiting('reason!~"CrashLoopBackOff|PodInitializing"')})`,
+  problemRule('ImagePullFailed', '10m', `max by (namespace, pod, container) (${waiting('reason!~"CrashLoopBackOff|PodInitializing"')})`,
     'Container <container> of pod <namespace>/<pod> cannot start. See `kubectl describe pod`.'),
-  rule('KubePodUnschedulable', 'warning', '5m', kube('pod_status_unschedulable'),
+  problemRule('Unschedulable', '5m', kube('pod_status_unschedulable'),
     'No node fits pod <namespace>/<pod>. See `troupe explain-placement`.'),
-  rule('KubePodNotReady', 'warning', '15m', `${kube('pod_status_ready', 'condition="false"')} == 1 and on (uid) ${kube('pod_status_phase', 'phase=~"Pending|Running|Unknown"')} == 1 unless on (uid) ${kube('pod_owner', 'owner_kind="Job"')}`,
+  problemRule('NotReady', '15m', `${kube('pod_status_ready', 'condition="false"')} == 1 and on (uid) ${kube('pod_status_phase', 'phase=~"Pending|Running|Unknown"')} == 1 unless on (uid) ${kube('pod_owner', 'owner_kind="Job"')}`,
     'Pod <namespace>/<pod> is not ready.'),
-  rule('KubeDeploymentRolloutStuck', 'warning', '5m', `${kube('deployment_status_condition', 'condition="Progressing",status="false"')} == 1`,
+  problemRule('RolloutStuck', '5m', `${kube('deployment_status_condition', 'condition="Progressing",status="false"')} == 1`,
     'The rollout of Deployment <namespace>/<deployment> has passed its progress deadline.'),
-  rule('KubeDeploymentReplicasMismatch', 'warning', '15m', `${kube('deployment_spec_replicas')} > ${kube('deployment_status_replicas_available')} and ${isSteady('deployment_status_replicas_updated')}`,
+  problemRule('CreateFailed', '15m', `${kube('deployment_spec_replicas')} > ${kube('deployment_status_replicas_available')} and ${isSteady('deployment_status_replicas_updated')}`,
     'Deployment <namespace>/<deployment> has fewer available pods than it should.'),
-  rule('KubeStatefulSetReplicasMismatch', 'warning', '15m', `${kube('statefulset_replicas')} > ${kube('statefulset_status_replicas_ready')} and ${isSteady('statefulset_status_replicas_updated')}`,
+  rule('KubeStatefulSetReplicasMismatch', severityOf('CreateFailed'), '15m', `${kube('statefulset_replicas')} > ${kube('statefulset_status_replicas_ready')} and ${isSteady('statefulset_status_replicas_updated')}`,
     'StatefulSet <namespace>/<statefulset> has fewer ready pods than it should.'),
   rule('KubeDaemonSetRolloutStuck', 'warning', '15m', `${kube('daemonset_status_desired_number_scheduled')} > ${kube('daemonset_status_number_available')} and ${isSteady('daemonset_status_updated_number_scheduled')}`,
     'DaemonSet <namespace>/<daemonset> is not available on all of its nodes.'),
-  rule('KubeJobFailed', 'warning', '1m', `${kube('job_failed', 'condition="true"')} == 1`,
+  problemRule('JobFailed', '1m', `${kube('job_failed', 'condition="true"')} == 1`,
     'Job <namespace>/<job_name> has failed. Delete it to clear this alert.'),
-  rule('KubeHpaMaxedOut', 'warning', '15m', `${hpa('status_current_replicas')} >= ${hpa('spec_max_replicas')} > ${hpa('spec_min_replicas')} and ignoring (condition, status) ${hpa('status_condition', 'condition="ScalingLimited",status="true"')} == 1`,
+  problemRule('AutoscalerAtMaximum', '15m', `${hpa('status_current_replicas')} >= ${hpa('spec_max_replicas')} > ${hpa('spec_min_replicas')} and ignoring (condition, status) ${hpa('status_condition', 'condition="ScalingLimited",status="true"')} == 1`,
     'Autoscaler <namespace>/<horizontalpodautoscaler> needs more pods than its maximum.'),
-  rule('KubeHpaScalingInactive', 'warning', '10m', `${hpa('status_condition', 'condition=~"ScalingActive|AbleToScale",status="false"')} == 1 unless on (namespace, horizontalpodautoscaler) (${hpa('status_condition', 'condition="AbleToScale",status="true"')} == 1 and on (namespace, horizontalpodautoscaler) ${hpa('status_current_replicas')} == 0)`,
+  problemRule('AutoscalerFailing', '10m', `${hpa('status_condition', 'condition=~"ScalingActive|AbleToScale",status="false"')} == 1 unless on (namespace, horizontalpodautoscaler) (${hpa('status_condition', 'condition="AbleToScale",status="true"')} == 1 and on (namespace, horizontalpodautoscaler) ${hpa('status_current_replicas')} == 0)`,
     'Autoscaler <namespace>/<horizontalpodautoscaler> cannot read its metrics or its target.'),
   rule('KubePdbNotEnoughHealthyPods', 'warning', '15m', `${kube('poddisruptionbudget_status_desired_healthy')} > ${kube('poddisruptionbudget_status_current_healthy')}`,
     'PodDisruptionBudget <namespace>/<poddisruptionbudget> has too few healthy pods.'),
   rule('KubeQuotaFullyUsed', 'info', '15m', `${kube('resourcequota', 'type="used"')} >= ignoring (type) (${kube('resourcequota', 'type="hard"')} > 0)`,
     'Quota <namespace>/<resourcequota> has no <resource> left.'),
-  rule('KubePersistentVolumeClaimPending', 'warning', '10m', `${kube('persistentvolumeclaim_status_phase', 'phase=~"Pending|Lost"')} == 1 unless on (namespace, persistentvolumeclaim) (${kube('persistentvolumeclaim_info', 'volumename=""')} and on (storageclass) ${kube('storageclass_info', 'volume_binding_mode="WaitForFirstConsumer"')})`,
+  problemRule('ClaimPending', '10m', `${kube('persistentvolumeclaim_status_phase', 'phase=~"Pending|Lost"')} == 1 unless on (namespace, persistentvolumeclaim) (${kube('persistentvolumeclaim_info', 'volumename=""')} and on (storageclass) ${kube('storageclass_info', 'volume_binding_mode="WaitForFirstConsumer"')})`,
     'Claim <namespace>/<persistentvolumeclaim> has no volume.'),
-  rule('KubePersistentVolumeFillingUp', 'critical', '1m', `${kubelet('kubelet_volume_stats_available_bytes')} / ${kubelet('kubelet_volume_stats_capacity_bytes')} < 0.03 unless on (namespace, persistentvolumeclaim) (${kube('persistentvolumeclaim_access_mode', 'access_mode="ReadOnlyMany"')} or ${kube('persistentvolumeclaim_labels', 'label_excluded_from_alerts="true"')})`,
+  problemRule('VolumeFillingUp', '15m', volumesWithFreeFraction('>= 0.03 < 0.1'),
+    'The volume of claim <namespace>/<persistentvolumeclaim> has less than 10% free.'),
+  problemRule('VolumeFull', '1m', volumesWithFreeFraction('< 0.03'),
     'The volume of claim <namespace>/<persistentvolumeclaim> has less than 3% free.'),
 ];
 
 // biome-ignore format: one rule per paragraph
 const nodes = [
-  rule('KubeNodeNotReady', 'warning', '5m', `${kube('node_status_condition', 'condition="Ready",status="true"')} == 0 ${uncordoned}`,
+  problemRule('NodeNotReady', '5m', `${kube('node_status_condition', 'condition="Ready",status="true"')} == 0 ${uncordoned}`,
     'Node <node> is not ready.'),
   rule('KubeNodeUnreachable', 'warning', '5m', `${kube('node_status_condition', 'condition="Ready",status="unknown"')} == 1 ${uncordoned}`,
     'Node <node> sends no heartbeats.'),
-  rule('KubeNodePressure', 'warning', '5m', `${kube('node_status_condition', 'condition=~"(Memory|Disk|PID)Pressure",status="true"')} == 1 ${uncordoned}`,
+  problemRule('NodePressure', '5m', `${kube('node_status_condition', 'condition=~"(Memory|Disk|PID)Pressure",status="true"')} == 1 ${uncordoned}`,
     'Node <node> has <condition>, and may evict pods.'),
   rule('KubeNodeEviction', 'info', '', `increase(${kubelet('kubelet_evictions')}[15m]) > 0`,
     'Node <node> has evicted pods because of <eviction_signal>.'),
@@ -102,9 +119,9 @@ const controlPlane = [
     'Prometheus reaches no gateway.'),
   rule('KubeAPIErrorsHigh', 'critical', '10m', `sum(rate(${api('apiserver_request_total', 'code=~"5..",subresource!~"attach|exec|log|portforward|proxy"')}[5m])) / sum(rate(${api('apiserver_request_total')}[5m])) > 0.05`,
     'More than 5% of API requests fail.'),
-  rule('KubeAggregatedAPIDown', 'warning', '5m', `max by (name) (${api('aggregator_unavailable_apiservice')}) == 1`,
+  problemRule('APIServiceDown', '5m', `max by (name) (${api('aggregator_unavailable_apiservice')}) == 1`,
     'APIService <name> is unavailable.'),
-  rule('TroupeCertificateExpiring', 'warning', '', `${api('troupe_certificate_expiration_timestamp_seconds')} - time() < 14 * 86400`,
+  problemRule('ClusterCertificateExpiring', '', `${api('troupe_certificate_expiration_timestamp_seconds')} - time() < 14 * 86400`,
     'The <certificate> certificate of gateway <instance> expires within two weeks. See `troupe certs`.'),
   rule('TroupeHostLeaseLost', 'warning', '', `increase(${host('troupe_host_leases_lost_total')}[10m]) > 1.5`,
     'Host <instance> keeps losing its lease. It has too little CPU, or the disk under Redis is slow.'),
@@ -121,15 +138,15 @@ const controlPlane = [
     'The loop <loop> of <job> at <instance> has skipped an object. See `troupe problems`, or `skipped an item` in its log.'),
   rule('TroupeLogsDropped', 'warning', '', `increase(${kubelet('troupe_log_gaps_total', 'reason=~"rotated|damaged|disk-pressure"')}[10m]) > 0`,
     'Node <node> has lost log lines (<reason>). `troupe logs` shows the gaps.'),
-  rule('LogSinkFailing', 'warning', '5m', `${state('troupe_log_sink_ready')} == 0`,
+  problemRule('LogSinkFailing', '5m', `${state('troupe_log_sink_ready')} == 0`,
     'LogSink <sink> does not deliver. See `kubectl describe logsink`.'),
-  rule('LogSinkLagging', 'warning', '10m', `${state('troupe_log_sink_lag_seconds')} > 120`,
+  problemRule('LogSinkLagging', '10m', `${state('troupe_log_sink_lag_seconds')} > 120`,
     'LogSink <sink> is more than two minutes behind.'),
-  rule('ClusterUnreachable', 'critical', '5m', `${state('troupe_federation_member_status', 'status=~"Unreachable|NoAPI"')} == 1`,
+  problemRule('ClusterUnreachable', '5m', `${state('troupe_federation_member_status', 'status=~"Unreachable|NoAPI"')} == 1`,
     'Member <member> of the federation takes no changes (<status>). See `troupe federation status`.'),
-  rule('ClusterHeld', 'warning', '5m', `${state('troupe_federation_member_status', 'status="Held"')} == 1`,
+  problemRule('ClusterHeld', '5m', `${state('troupe_federation_member_status', 'status="Held"')} == 1`,
     'Member <member> runs changes that the hub has lost. See `troupe federation status`.'),
-  rule('RolloutHalted', 'warning', '1m', `${state('troupe_placement_halted_rollouts')} > 0`,
+  problemRule('RolloutHalted', '1m', `${state('troupe_placement_halted_rollouts')} > 0`,
     'A rollout of Placement <namespace>/<placement> has halted. See `troupe problems`.'),
 ];
 

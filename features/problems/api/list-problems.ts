@@ -34,7 +34,7 @@ export async function listProblems(call: QueryCall): Promise<ApiResponse> {
     const question = { ...attributes, user, group, version, resource, namespace: within };
     return (await deps.authorizer.authorize(question)).allowed;
   };
-  const finder = finders.get(deps) ?? new ProblemFinder({ ...deps, kinds: deps.catalog, bus: deps.nodeStreams });
+  const finder = finders.get(deps) ?? createFinder(deps);
   finders.set(deps, finder);
   const { problems: all, forbidden } = await finder.find({ namespace, mayList }).catch(async (error: unknown) => {
     const problems = await finder.findStoreOutages({ namespace, mayList });
@@ -48,6 +48,11 @@ export async function listProblems(call: QueryCall): Promise<ApiResponse> {
   );
   const time = formatTime(deps.clock.now());
   return jsonResponse(200, { time, problems, omitted: all.length - shown.length, forbidden } satisfies ProblemList);
+}
+
+function createFinder(deps: GatewayDependencies): ProblemFinder {
+  const { catalog, nodeStreams, readSecuritySettings } = deps;
+  return new ProblemFinder({ ...deps, kinds: catalog, bus: nodeStreams, readApiCertificates: readSecuritySettings });
 }
 
 /** Otherwise a mistyped name would be reported as free of problems. */

@@ -1,27 +1,23 @@
 /** Finds what is wrong with one container of a pod. Pure. */
+import {
+  findCrashLoop,
+  isStartFailure,
+  lastRunOf,
+  STABLE_RUN_MS,
+  type Termination,
+  waitingOf,
+} from '../../../health/container-health.js';
 import type { Container, ContainerStatus, Pod } from '../../../schemas/meta/object.js';
-import { PAUSED } from '../../../schemas/kinds/pod/paused-containers.js';
 import type { LogSource } from '../../../schemas/problems/problem.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
-import { stackOf } from '../../../schemas/stacks/stack-labels.js';
-import { HEALTHY_RUN_MS, runsOnce } from '../../../schemas/stacks/pod-settings.js';
 import { shellWord } from '../../../schemas/text/shell-word.js';
 
-type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
-
-/** The agent resets a container's back-off after a run of this length. */
-const STABLE_MS = 10 * MINUTE;
-const RECOVERY_MS_MIN = 30 * SECOND;
 /** A Secret or ConfigMap is often created just after the pod that needs it. */
 const CONFIG_GRACE_MS = 10 * SECOND;
 const UNREADY_GRACE_MS = 10 * SECOND;
 /** In addition to the delays that the container's probes declare. */
 const STARTUP_GRACE_MS = 2 * MINUTE;
 
-const PULL_REASONS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
-const CONFIG_REASONS = ['CreateContainerConfigError', 'CreateContainerError'];
-/** Runtimes report 255 for a container that was running when they stopped. */
-const KILLED_CODES = [137, 143, 255];
 const EXIT_MEANINGS: Readonly<Record<number, string>> = {
   126: 'command not executable',
   127: 'command not found',
@@ -47,24 +43,24 @@ export function findInContainer(pod: Pod, container: Container, status: Containe
   return blocked ? [blocked] : [findCrash(pod, container, status), findUnready(pod, container, status)].flat();
 }
 
-function findWaiting(pod: Pod, { name, image }: Container, { state }: ContainerStatus): Finding | undefined {
-  const { reason = '', message } = state?.waiting ?? {};
+function findWaiting(pod: Pod, { name, image }: Container, status: ContainerStatus): Finding | undefined {
+  const { cause: waitsFor, reason = '', message } = waitingOf(status) ?? {};
   const sinceMs = timeOr(pod, pod.status?.startTime);
-  if (CONFIG_REASONS.includes(reason)) {
+  if (waitsFor === 'config') {
     const advice = /not found|couldn't find key/.test(message ?? '')
       ? 'Create the missing object or key, or correct the reference. The container then starts by itself.'
       : "Correct the container's settings in the pod template.";
     const cause = `Container ${name} cannot be created: ${sentence(message)}`;
     return { reason: 'ContainerConfigError', sinceMs, graceMs: CONFIG_GRACE_MS, cause, advice };
   }
-  if (reason === PAUSED)
+  if (waitsFor === 'paused')
     return {
       reason: 'NotReady',
       sinceMs: sinceOf(pod, conditionWith(pod, 'Ready', 'False')),
       cause: `Node ${pod.spec.nodeName} has paused the pod: ${sentence(message)}`,
       advice: 'Free the resource on the node, or make room on another one. The pod then runs again by itself.',
     };
-  if (!PULL_REASONS.includes(reason)) return undefined;
+  if (waitsFor !== 'image') return undefined;
   return {
     reason: 'ImagePullFailed',
     sinceMs,
@@ -80,48 +76,34 @@ const pullEventPrefix = (reason: string): string =>
   /Pull(BackOff)?$/.test(reason) && !reason.includes('Never') ? 'Failed to pull' : '';
 
 function findCrash(pod: Pod, container: Container, status: ContainerStatus): Finding[] {
-  const { state, lastState, restartCount } = status;
-  const last = state?.terminated ?? lastState?.terminated;
-  const isBackingOff = state?.waiting?.reason === 'CrashLoopBackOff';
+  const { state, restartCount } = status;
+  const last = lastRunOf(status);
+  const loop = findCrashLoop(pod, status);
   if (!last) return [];
   const endedMs = timeOr(pod, last.finishedAt);
   const log = logOf(pod, status, state?.running !== undefined);
   const command = `kubectl logs ${argumentsOf(pod)} -c ${shellWord(container.name)}${state?.terminated ? '' : ' --previous'}`;
   const restarts =
     restartCount > 0 ? ` It has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}.` : '';
-  const sinceMs = isBackingOff ? sinceOf(pod, conditionWith(pod, 'Ready', 'False')) : endedMs;
+  const sinceMs = loop?.isBackingOff ? sinceOf(pod, conditionWith(pod, 'Ready', 'False')) : endedMs;
   // The status has only the last run, and the pod may become ready in each.
   const beganWith = { reasons: ['BackOff'], prefix: `Back-off restarting failed container ${container.name} ` };
   if (last.reason === 'OOMKilled') {
-    const untilMs = state?.running ? endedMs + STABLE_MS : undefined;
+    const untilMs = state?.running ? endedMs + STABLE_RUN_MS : undefined;
     const { cause, advice } = describeOutOfMemory(pod, container);
     const history = `troupe top ${argumentsOf(pod)} --since 1h --containers`;
     return [
       { reason: 'OOMKilled', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command: history, log },
     ];
   }
-  const ranMs = endedMs - timeOr(pod, last.startedAt);
-  // Compose files have workers that exit in order to be restarted, and services that run once.
-  if (stackOf(pod) !== undefined && last.exitCode === 0 && !isBackingOff && (ranMs >= HEALTHY_RUN_MS || runsOnce(pod)))
-    return [];
-  const isOver = last.exitCode === 0 && state?.terminated !== undefined && pod.spec.restartPolicy !== 'Always';
-  const isInitDone = last.exitCode === 0 && status.ready && !state?.running;
-  if (!isBackingOff && (restartCount < 2 || ranMs > STABLE_MS || isOver || isInitDone)) return [];
-  if (!isBackingOff && endedWithSandbox(pod, last)) return [];
-  // A container that runs between two crashes has not recovered until it has clearly outlasted its previous run.
-  const untilMs = state?.running && timeOr(pod, state.running.startedAt) + Math.max(RECOVERY_MS_MIN, 2 * ranMs);
+  if (!loop) return [];
+  const untilMs = loop.recoversAtMs;
   const { cause, advice } = describeCrash(container, last);
   const event = { reasons: ['Unhealthy'], prefix: container.livenessProbe ? 'Liveness' : 'Startup' };
   const probed = (container.livenessProbe ?? container.startupProbe) && { event };
   return [
     { reason: 'CrashLoop', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command, log, ...probed },
   ];
-}
-
-/** Whether the run was killed, and the pod got a new sandbox since it began, as after an outage of its node. */
-function endedWithSandbox(pod: Pod, { exitCode, startedAt }: Termination): boolean {
-  const sandbox = conditionWith(pod, 'PodReadyToStartContainers', 'True');
-  return KILLED_CODES.includes(exitCode) && sandbox !== undefined && sinceOf(pod, sandbox) > timeOr(pod, startedAt);
 }
 
 function describeOutOfMemory(pod: Pod, { name, resources }: Container): Pick<Finding, 'cause' | 'advice'> {
@@ -139,7 +121,7 @@ function describeOutOfMemory(pod: Pod, { name, resources }: Container): Pick<Fin
 
 function describeCrash({ name, livenessProbe }: Container, last: Termination): Pick<Finding, 'cause' | 'advice'> {
   // Only the runtime's message is shown. A termination message may be the end of the log, which needs a permission.
-  if (last.reason === 'StartError' || last.reason === 'ContainerCannotRun')
+  if (isStartFailure(last))
     return {
       cause: `Container ${name} cannot start: ${sentence(last.message)}`,
       advice: "Check the container's command, and that the image contains it.",

@@ -11,6 +11,7 @@ import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import { ClaimSurvey } from './claim-survey.js';
 import { ClaimUsages } from './claim-usages.js';
+import { type ReadApiCertificates, reportExpiringCertificates } from './cluster-certificate-reports.js';
 import { findUncoveredData } from './coverage-findings.js';
 import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
 import { findFleetFaults } from './fleet-health-reports.js';
@@ -36,6 +37,7 @@ export interface ProblemFinderDependencies extends ContainmentSources {
   readonly clock: Clock;
   /** Without it, volumes are not measured. */
   readonly bus?: Pick<Bus, 'openStream'> | undefined;
+  readonly readApiCertificates?: ReadApiCertificates | undefined;
   readonly findHostFailure?: FindHostFailure | undefined;
   readonly findClockOffsets?: (() => readonly HostClockOffset[]) | undefined;
   readonly findUnsupportedHosts?: (() => readonly UnsupportedHost[]) | undefined;
@@ -114,6 +116,7 @@ export class ProblemFinder {
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
     reports.push(...(await this.#findControlPlaneFaults(scope, nowMs)), ...this.#storeServers.findRejections(nowMs));
+    reports.push(...(await reportExpiringCertificates(this.deps.readApiCertificates, scope, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );

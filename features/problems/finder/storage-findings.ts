@@ -12,6 +12,7 @@ import { isForMembers } from './member-workload-findings.js';
 const FAILED_GRACE_MS = 10 * SECOND;
 const PROVISIONING_GRACE_MS = 5 * MINUTE;
 const USED_FRACTION_MAX = 0.9;
+const FULL_FRACTION = 0.97;
 
 export function findInClaim(object: KubeObject): Finding[] {
   const { metadata, spec, status } = object as PersistentVolumeClaim;
@@ -57,5 +58,5 @@ export function findFullVolume({ usedFraction, usedInodesFraction }: ClaimUsage,
   const what = usedFraction >= usedInodesFraction ? 'space' : 'inodes';
   const cause = `The file system of the claim's volume has used ${Math.floor(fraction * 100)}% of its ${what}.`;
   const advice = "Delete data or expand the claim. A local volume shares its node's disk.";
-  return [{ reason: 'VolumeFillingUp', sinceMs: nowMs, cause, advice }];
+  return [{ reason: fraction >= FULL_FRACTION ? 'VolumeFull' : 'VolumeFillingUp', sinceMs: nowMs, cause, advice }];
 }

@@ -1,8 +1,10 @@
 /** Finds what is wrong with workloads and their autoscalers, other than with their pods. Pure. */
+import { assessWorkload, findPodRejection, type WorkloadAssessment } from '../../../health/workload-health.js';
+import { assessJob } from '../../../health/job-health.js';
 import { humanDuration } from '../../../schemas/meta/human-duration.js';
 import { controllerOf, keyOf } from '../../../schemas/meta/object.js';
-import type { CronJob, DaemonSet, Deployment, HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
-import type { Job, KubeObject, StatefulSet } from '../../../schemas/meta/object.js';
+import type { CronJob, Deployment, HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
+import type { Job, KubeObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 
@@ -20,8 +22,8 @@ function adviceForRejection(message: string): string {
 
 /** For Deployments, ReplicaSets and ReplicationControllers. */
 export function findReplicaFailure(object: KubeObject): Finding[] {
-  const condition = conditionWith(object, 'ReplicaFailure', 'True');
-  if (condition?.reason !== 'FailedCreate') return [];
+  const condition = findPodRejection(object);
+  if (!condition) return [];
   return [
     {
       reason: 'CreateFailed',
@@ -35,21 +37,35 @@ export function findReplicaFailure(object: KubeObject): Finding[] {
 }
 
 export function findInDeployment(object: KubeObject): Finding[] {
-  const { spec, status, metadata } = object as Deployment;
-  const condition = conditionWith(object, 'Progressing', 'False');
-  const isCurrent = status?.observedGeneration === metadata.generation && !spec?.paused;
-  if (condition?.reason !== 'ProgressDeadlineExceeded' || !isCurrent) return findReplicaFailure(object);
-  const deadline = humanDuration((spec?.progressDeadlineSeconds ?? 0) * SECOND);
-  const counts = `${status?.updatedReplicas ?? 0} of ${spec?.replicas} pods are updated, and ${status?.availableReplicas ?? 0} are available`;
-  const hasEarlier = (metadata.annotations?.['deployment.kubernetes.io/revision'] ?? '1') !== '1';
-  const stuck: Finding = {
+  const assessment = assessWorkload(object);
+  const stuck = assessment.reason === 'DeadlineExceeded' ? [findStuckRollout(object, assessment)] : [];
+  return [...findReplicaFailure(object), ...stuck];
+}
+
+function findStuckRollout(object: KubeObject, { counts, since }: WorkloadAssessment): Finding {
+  const deadline = humanDuration(((object as Deployment).spec?.progressDeadlineSeconds ?? 0) * SECOND);
+  const progress = `${counts.updated} of ${counts.wanted} pods are updated, and ${counts.available} are available`;
+  return {
     reason: 'RolloutStuck',
-    sinceMs: sinceOf(object, condition),
-    cause: `The rollout has made no progress for ${deadline}: ${counts}.`,
-    advice: `Find out why the new pods do not become ready${hasEarlier ? ', or return to the previous revision' : ''}.`,
-    ...(hasEarlier && { command: `kubectl rollout undo deployment ${argumentsOf(object)}` }),
+    sinceMs: timeOr(object, since),
+    cause: `The rollout has made no progress for ${deadline}: ${progress}.`,
+    ...adviceForStuckRollout(object),
   };
-  return [...findReplicaFailure(object), stuck];
+}
+
+function adviceForStuckRollout(deployment: KubeObject): Pick<Finding, 'advice' | 'command'> {
+  const investigate = 'Find out why the new pods do not become ready';
+  if (deployment['spec'].paused)
+    return {
+      advice: `${investigate}. It is paused, so resume it before you correct it or return to the previous revision.`,
+      command: `kubectl rollout resume deployment ${argumentsOf(deployment)}`,
+    };
+  const isFirst = (deployment.metadata.annotations?.['deployment.kubernetes.io/revision'] ?? '1') === '1';
+  if (isFirst) return { advice: `${investigate}.` };
+  return {
+    advice: `${investigate}, or return to the previous revision.`,
+    command: `kubectl rollout undo deployment ${argumentsOf(deployment)}`,
+  };
 }
 
 /** These kinds have no condition for rejected pods, so only an Event tells that from an orderly start. */
@@ -67,29 +83,29 @@ function findMissingPods(object: KubeObject, alert: string): Finding {
 }
 
 export function findInStatefulSet(object: KubeObject): Finding[] {
-  const { spec, status } = object as StatefulSet;
-  const isShort = (status?.replicas ?? 0) < (spec.replicas ?? 1);
+  const { existing, wanted } = assessWorkload(object).counts;
+  const isShort = existing < wanted;
   return isShort ? [findMissingPods(object, 'KubeStatefulSetReplicasMismatch')] : [];
 }
 
 export function findInDaemonSet(object: KubeObject): Finding[] {
-  const { status } = object as DaemonSet;
-  const isShort = !status?.observedGeneration || status.currentNumberScheduled < status.desiredNumberScheduled;
+  const { evidence, counts } = assessWorkload(object);
+  const isShort = evidence === 'missing' || counts.existing < counts.wanted;
   return isShort ? [findMissingPods(object, 'KubeDaemonSetNotScheduled')] : [];
 }
 
 export function findInJob(object: KubeObject): Finding[] {
-  const { spec, status } = object as Job;
-  if (conditionWith(object, 'Failed', 'True')) return findJobFailure(object);
-  const isIdle = !status?.active && !status?.completionTime && !spec.suspend;
+  const { reason } = assessJob(object);
+  if (reason === 'Failed') return findJobFailure(object);
+  const isIdle = reason === 'Starting' && !(object as Job).status?.active;
   return isIdle ? [findMissingPods(object, 'KubeJobNotCompleted')] : [];
 }
 
 /** The failure of a CronJob's Job is over once a later Job has succeeded. */
 export function findJobFailure(job: KubeObject): Finding[] {
-  const condition = conditionWith(job, 'Failed', 'True');
-  if (!condition) return [];
-  const sinceMs = sinceOf(job, condition);
+  const { reason, message, since } = assessJob(job);
+  if (reason !== 'Failed') return [];
+  const sinceMs = timeOr(job, since);
   const owner = controllerOf(job);
   const unless: Finding['unless'] = async (lookup) => {
     if (owner?.kind !== 'CronJob') return false;
@@ -99,7 +115,7 @@ export function findJobFailure(job: KubeObject): Finding[] {
   };
   const advice = 'Read the log for the error. Then correct the Job, delete it and create it again.';
   const command = `troupe logs job/${argumentsOf(job)}`;
-  return [{ reason: 'JobFailed', sinceMs, cause: sentence(condition.message), advice, command, unless }];
+  return [{ reason: 'JobFailed', sinceMs, cause: sentence(message), advice, command, unless }];
 }
 
 export function findInAutoscaler(object: KubeObject): Finding[] {

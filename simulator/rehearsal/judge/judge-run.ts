@@ -3,7 +3,7 @@ import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { selectorText } from '../../../schemas/meta/label-selector.js';
 import type { Job, KubeObject, Pod } from '../../../schemas/meta/object.js';
-import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
+import { assessWorkload, hasRollouts } from '../../../health/workload-health.js';
 import type { Gaps } from '../gaps/gaps.js';
 import { type Budget, findBudgets } from '../model/budgets.js';
 import { covers, type Doubt, type Doubts, doubt } from '../model/doubts.js';
@@ -113,10 +113,12 @@ function findUntested({ id, object, pods }: Workload, old: Workload | undefined,
 function isRolloutStuck(object: KubeObject | undefined, old: KubeObject | undefined): boolean {
   if (!object || !old || !hasRollouts(object.kind) || object.metadata.generation === old.metadata.generation)
     return false;
-  const [{ paused, updateStrategy }, { wanted, ready, updated }] = [object['spec'], podCountsOf(object)];
+  const { paused, updateStrategy, template } = object['spec'];
   if (paused || updateStrategy?.type === 'OnDelete') return false;
-  if (ready < wanted && !deepEqual(object['spec'].template, old['spec'].template)) return true;
-  return updated < wanted - (updateStrategy?.rollingUpdate?.partition ?? 0) || object['status']?.replicas > wanted;
+  const { pendingStep } = assessWorkload(object);
+  // Without a new template, pods that do not become ready are an outage, which is reported as such.
+  if (pendingStep === 'AwaitingAvailability') return !deepEqual(template, old['spec'].template);
+  return pendingStep !== undefined;
 }
 
 /** It names no node, so that a report can group the workloads with the same cause. */

@@ -3,7 +3,7 @@ import { MIRROR } from '../../../schemas/kinds/pod/pod-annotations.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { controllerOf, type Job, type KubeObject, type Node, type Pod } from '../../../schemas/meta/object.js';
 import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
-import { podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
+import { replicaCountsOf } from '../../../health/replica-counts.js';
 
 export const WORKLOAD_TYPES = [
   'deployments.apps',
@@ -47,10 +47,10 @@ export function countWanted(workload: Workload, state: NodeStates, old = workloa
   const countActive = (of: Workload) => [...of.pods.values()].filter((pod) => !pod.metadata.deletionTimestamp).length;
   if (isDeleted) return 0;
   if (isPerNode(workload)) {
-    const missing = Math.max(0, (object ? podCountsOf(object).wanted : 0) - pods.length);
+    const missing = Math.max(0, (object ? replicaCountsOf(object).wanted : 0) - pods.length);
     return missing + pods.filter((pod) => !state.isOnDeadNode(pod)).length;
   }
-  if (object && kind !== 'Job') return podCountsOf(object).wanted;
+  if (object && kind !== 'Job') return replicaCountsOf(object).wanted;
   const isJobDue = object && !(object as Job).status?.conditions?.some(({ status }) => status === 'True');
   return Math.max(countActive(old), countActive(workload), isJobDue ? 1 : 0);
 }

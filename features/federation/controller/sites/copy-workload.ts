@@ -1,4 +1,5 @@
 /** Runs one workload in each selected site, in the stages of its rollout, and reports their combined status. */
+import { isPastDeadline } from '../../../../health/workload-health.js';
 import { withoutMarks } from '../../../../migrations/readers/features/federation/controller/sites/without-marks.js';
 import type { Clock } from '../../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
@@ -8,6 +9,7 @@ import type { Job } from '../../../../schemas/meta/object.js';
 import { allocationOf, commitAllocation } from '../allocation/allocation-record.js';
 import type { Assignment } from '../allocation/assignment.js';
 import { WorkloadMemory } from '../allocation/workload-memory.js';
+import { batchFailures } from '../batch-failures.js';
 import type { Member } from '../members.js';
 import { deliveryProblems, isAcceptedBy, type ObjectResult, type ObjectState, renderFor } from '../object-plan.js';
 import { Renderer, RETAINING, retaining } from '../objects/renderer.js';
@@ -128,7 +130,7 @@ function removalsOf(state: CopyState, memory: WorkloadMemory) {
  * its return, the site gets the whole time again.
  */
 function isExcused({ source, views }: CopyState, work: WorkItem, memory: WorkloadMemory, nowMs: number): boolean {
-  if (conditionIn(work.object?.status, 'Progressing')?.reason !== 'ProgressDeadlineExceeded') return false;
+  if (!isPastDeadline(conditionIn(work.object?.status, 'Progressing'))) return false;
   const returnedAtMs = views.member(work.member)!.isActive ? (views.returnedAtMs.get(work.member) ?? 0) : Infinity;
   const leftMs = returnedAtMs + source.object['spec'].progressDeadlineSeconds * 1_000 - nowMs;
   if (leftMs > 0) memory.recheckAfter(leftMs);
@@ -178,5 +180,6 @@ async function reportBatch(
   const invalid = await writeStatus(client, kind, object, { ...object, status });
   // A Job is never updated, and a finished one may have no copies.
   const isAccepted = type === 'jobs.batch' ? undefined : isAcceptedBy(state, online);
-  return { problems: [...deliveryProblems(state, members), ...invalid], progress: undefined, isAccepted };
+  const problems = [...deliveryProblems(state, members), ...batchFailures(state, online), ...invalid];
+  return { problems, progress: undefined, isAccepted };
 }

@@ -4,13 +4,15 @@ import type { PlacementProblem } from '../../../../schemas/federation/placement.
 import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
-import { UNREACHABLE } from '../problems.js';
+import { listNames, UNREACHABLE } from '../problems.js';
 import { type Rollout, sumOf } from './replica-counts.js';
 
 export interface AvailabilityReport extends Rollout {
   readonly problems: readonly PlacementProblem[];
   /** Names the members that reject its pods, and their cause. */
   readonly rejection?: string | undefined;
+  /** The members that should run their own copy, and whose status is outdated. */
+  readonly silentMembers?: readonly string[] | undefined;
   readonly nowMs: number;
 }
 
@@ -20,7 +22,8 @@ export function availabilityCondition({ kind, status }: KubeObject, report: Avai
   return setCondition(earlier && [earlier], judge(kind, report), formatTime(report.nowMs));
 }
 
-function judge(kind: string, { members, desired, unplaced, problems, rejection }: AvailabilityReport): Condition {
+function judge(kind: string, report: AvailabilityReport): Condition {
+  const { members, desired, unplaced, problems, rejection, silentMembers = [] } = report;
   const type = REPLICAS_AVAILABLE;
   const unreachable = problems.find(({ reason }) => reason === UNREACHABLE)?.message;
   // Only its members know how many replicas a DaemonSet should have.
@@ -33,6 +36,8 @@ function judge(kind: string, { members, desired, unplaced, problems, rejection }
     };
   const wanted = members.length > 0 ? unplaced + sumOf(members, (member) => member.desired) : desired;
   const available = sumOf(members, (member) => Math.min(member.available, member.desired));
+  if (available >= wanted && silentMembers.length > 0)
+    return { type, status: 'Unknown', reason: UNREACHABLE, message: `no status from ${listNames(silentMembers)}` };
   if (available >= wanted) return { type, status: 'True', reason: 'AllAvailable', message: 'no replica is missing' };
   const partialReason = rejection === undefined ? shortfallReasons.some : shortfallReasons.rejected;
   const counts = `${available} of ${wanted} replicas are ${unreachable ? 'known to be ' : ''}available`;

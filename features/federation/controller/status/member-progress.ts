@@ -1,4 +1,6 @@
 /** How far one member has come with a workload, from the status that it reports. The status is untrusted. Pure. */
+import { isPastDeadline } from '../../../../health/workload-health.js';
+import { countOf, countsInStatus, pendingStepOf, type ReportedCounts } from '../../../../health/replica-counts.js';
 import { valueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
 import type { WorkItem } from '../objects/work-view.js';
@@ -19,29 +21,33 @@ export interface Progress {
 
 type Status = Readonly<Record<string, unknown>>;
 
-/** Keeps the sum of a thousand members within an int32. */
-const COUNT_MAX = 1_000_000;
-
-export const countOf = (value: unknown): number =>
-  Number.isInteger(value) ? Math.min(COUNT_MAX, Math.max(0, value as number)) : 0;
-
 export function conditionIn(status: Status | undefined, type: string): Condition | undefined {
   const conditions = status?.['conditions'];
   return Array.isArray(conditions) ? conditions.find((condition) => condition?.type === type) : undefined;
 }
 
-const FIELDS = ['replicas', 'updatedReplicas', 'readyReplicas', 'availableReplicas'];
-const SET_FIELDS = ['replicas', 'replicas', 'readyReplicas', 'availableReplicas'];
-const fieldsByType: Readonly<Record<string, readonly string[]>> = {
-  'daemonsets.apps': ['currentNumberScheduled', 'updatedNumberScheduled', 'numberReady', 'numberAvailable'],
-  'replicasets.apps': SET_FIELDS,
-  replicationcontrollers: SET_FIELDS,
+/** The other built-in workloads name their counts as a Deployment does. */
+const KINDS_BY_TYPE: Readonly<Record<string, string>> = {
+  'daemonsets.apps': 'DaemonSet',
+  'replicasets.apps': 'ReplicaSet',
+  replicationcontrollers: 'ReplicationController',
 };
 
 /** If the kind does not count its ready replicas, the condition Ready decides for all. */
-function customCountsOf(status: Status, paths: readonly string[]): number[] {
+function customCountsOf(status: Status, paths: readonly string[]): ReportedCounts {
   const isUnready = paths[2] === paths[0] && (conditionIn(status, 'Ready')?.status ?? 'True') !== 'True';
-  return paths.map((path, index) => (isUnready && index >= 2 ? 0 : countOf(valueAtPath({ status }, path))));
+  const [existing = 0, updated = 0, ready = 0, available = 0] = paths.map((path) =>
+    countOf(valueAtPath({ status }, path)),
+  );
+  return isUnready ? { existing, updated, ready: 0, available: 0 } : { existing, updated, ready, available };
+}
+
+/** Whether the member has rolled out the wanted version, apart from `keptPods` that keep an older one on purpose. */
+export function hasRolledOut(progress: Omit<Progress, 'isComplete'>, keptPods = 0): boolean {
+  const { isObserved, desired, replicas, updated, ready, available } = progress;
+  // A member may report more available pods than it has.
+  const counts = { wanted: desired, existing: replicas, updated, ready, available: Math.min(available, replicas) };
+  return isObserved && pendingStepOf(counts, keptPods) === undefined;
 }
 
 /** `share` is the number of replicas that count for the member, if its Work may specify more. */
@@ -57,25 +63,24 @@ export function progressOf(
   // Not every operator reports the generation that it has seen.
   const seen = status['observedGeneration'] ?? (work?.countPaths && work.object?.status ? generation : -1);
   const isObserved = isDelivered && (isBatch || Number(seen) >= generation);
-  const [replicas = 0, current = 0, ready = 0, available = 0] = work?.countPaths
+  const counts = work?.countPaths
     ? customCountsOf(status, work.countPaths)
-    : (fieldsByType[type] ?? FIELDS).map((field) => countOf(status[field]));
+    : countsInStatus(KINDS_BY_TYPE[type] ?? 'Deployment', status);
   const owned = work?.memberOwnsReplicas && share !== 0 ? specified : undefined;
   const desired = countOf(
     type === 'daemonsets.apps' ? status['desiredNumberScheduled'] : (owned ?? share ?? work?.replicas),
   );
-  const updated = isObserved ? Math.min(current, desired, replicas) : 0;
   const progressing = isObserved ? conditionIn(status, 'Progressing') : undefined;
-  return {
+  const progress = {
     isObserved,
     desired,
-    replicas,
-    updated,
-    ready,
-    available,
-    isComplete: isObserved && updated === desired && replicas === desired && available >= desired,
-    timeout: progressing?.reason === 'ProgressDeadlineExceeded' ? String(progressing.message) : undefined,
+    replicas: counts.existing,
+    updated: isObserved ? Math.min(counts.updated, desired, counts.existing) : 0,
+    ready: counts.ready,
+    available: counts.available,
+    timeout: isPastDeadline(progressing) ? String(progressing?.message) : undefined,
   };
+  return { ...progress, isComplete: hasRolledOut(progress) };
 }
 
 /** Whether the member has created the pods of its Work, or is not going to, so that it needs no reservation. */

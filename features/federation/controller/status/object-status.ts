@@ -1,9 +1,10 @@
 /** The status at the hub of an object other than a workload, from those in its reachable members. Pure. */
+import { countOf } from '../../../../health/replica-counts.js';
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
 import { AUTOSCALER_TYPE } from '../hub-views.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
-import { conditionIn, countOf } from './member-progress.js';
+import { conditionIn } from './member-progress.js';
 
 type Status = Readonly<Record<string, unknown>>;
 

@@ -1,12 +1,12 @@
 /** The status of a workload at the hub, as `kubectl rollout status`, Helm and Argo CD read it. Pure. */
-import { ROLLED_OUT } from '../../../../schemas/federation/federation-report.js';
+import { countOf } from '../../../../health/replica-counts.js';
+import { PROPAGATED, ROLLED_OUT } from '../../../../schemas/federation/federation-report.js';
 import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.js';
 import type { Condition, Deployment, Job, KubeObject } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
 import { availabilityCondition, type AvailabilityReport } from './availability-condition.js';
 import { deploymentConditions } from './deployment-conditions.js';
-import { countOf } from './member-progress.js';
 import { combineCounts, type Counts, describeRollout, type Rollout, sumOf } from './replica-counts.js';
 
 type Status = Record<string, unknown>;
@@ -33,7 +33,7 @@ export function workloadStatusOf(type: string, object: KubeObject, report: Workl
   const observedGeneration =
     isObserved || showsProgress ? object.metadata.generation : object['status']?.observedGeneration;
   const propagated: Condition = {
-    type: 'Propagated',
+    type: PROPAGATED,
     status: problems.length > 0 ? 'False' : 'True',
     reason: problems[0]?.reason ?? 'Propagated',
     message: problems.map(({ message }) => message).join('; ') || describeRollout(report),

@@ -9,12 +9,21 @@ const metadata = { name: 'web', namespace: 'shop', uid: '1', labels, creationTim
 function apiWithNode(ready: string): StackApi {
   const objects = [
     { kind: 'Node', metadata: { name: 'n1' }, status: { conditions: [{ type: 'Ready', status: ready }] } },
-    { kind: 'Deployment', metadata, spec: { replicas: 1 }, status: { readyReplicas: 1 } },
+    {
+      kind: 'Deployment',
+      metadata,
+      spec: { replicas: 1 },
+      status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1, availableReplicas: 1 },
+    },
     {
       kind: 'Pod',
       metadata,
       spec: { nodeName: 'n1', containers: [{ image: 'web' }] },
-      status: { phase: 'Running', containerStatuses: [{ ready: true, state: { running: {} } }] },
+      status: {
+        phase: 'Running',
+        conditions: [{ type: 'Ready', status: 'True' }],
+        containerStatuses: [{ ready: true, state: { running: {} } }],
+      },
     },
   ];
   return { listAll: async (kinds: string[]) => objects.filter(({ kind }) => kinds.includes(kind)) } as never;

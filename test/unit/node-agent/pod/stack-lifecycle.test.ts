@@ -3,7 +3,8 @@ import { stopIfCompleted } from '../../../../actors/node-links/record-completion
 import { REVISION } from '../../../../actors/controllers/workloads/revision-annotations.js';
 import { findInContainer } from '../../../../features/problems/finder/container-findings.js';
 import type { Deployment, ReplicaSet } from '../../../../schemas/meta/object.js';
-import { COMPLETED_PODS, hasCompleted, RUN_ONCE } from '../../../../schemas/stacks/pod-settings.js';
+import { hasCompleted } from '../../../../health/container-health.js';
+import { COMPLETED_PODS, RUN_ONCE } from '../../../../schemas/stacks/pod-settings.js';
 import { selectorOfStack } from '../../../../schemas/stacks/stack-labels.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 

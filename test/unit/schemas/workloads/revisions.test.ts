@@ -1,5 +1,6 @@
 import test from 'ava';
-import { revisionsOf, suggestRollback } from '../../../../schemas/workloads/revisions.js';
+import { suggestRollback } from '../../../../health/revision-health.js';
+import { revisionsOf } from '../../../../schemas/workloads/revisions.js';
 import type { KubeObject, ReplicaSet } from '../../../../schemas/meta/object.js';
 
 const deployment = { kind: 'Deployment', metadata: { name: 'web', uid: 'web' } } as KubeObject;

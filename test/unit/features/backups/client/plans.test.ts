@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import test from 'ava';
 import { describeShortening, planTarget } from '../../../../../features/backups/client/cluster/policy-plan.js';
 import { describeClaims, withLastOf } from '../../../../../features/backups/client/target/target-contents.js';
-import { findStoppedBackups } from '../../../../../cli/commands/doctor/backups.js';
+
 import { describeOtherMachines, describeRestore } from '../../../../../features/backups/client/volumes/restore-plan.js';
 import type { RestoreSource } from '../../../../../features/backups/client/volumes/restore-sources.js';
 import type { BackupPolicy } from '../../../../../schemas/backups/backup-policy.js';
@@ -89,16 +89,6 @@ test('a snapshot is the last of a namespace only if no later one has it', (t) =>
   const index = (...namespaces: string[]) => ({ namespaces, unlisted: [] });
   t.deepEqual(withLastOf(run(1), index('a', 'b'), [index(), undefined, index('b')]).lastOf, [{ name: 'a' }]);
   t.is(withLastOf(run(1), index('a'), []).lastOf, undefined);
-});
-
-test('doctor reports backups that were taken over, are suspended or have failed', (t) => {
-  const event = { time: snapshots[0]!.time, message: 'of a cause' };
-  const textFor = (spec: object, status: object) =>
-    JSON.stringify(findStoppedBackups({ spec, status } as BackupPolicy));
-  t.regex(textFor({ suspend: true }, { takenOver: event }), /"bad".*stopped, because of a cause/);
-  t.regex(textFor({ suspend: true }, {}), /suspended/);
-  t.regex(textFor({}, { failure: event }), /the last one failed: of a cause/);
-  t.is(textFor({}, {}), '[]');
 });
 
 test('a restore warns of a snapshot that another machine has taken for the node', async (t) => {

@@ -3,7 +3,7 @@ import { findFaults } from '../../../../../features/problems/finder/fault-findin
 import { type ActivePodFault, faultCondition } from '../../../../../schemas/chaos/active-pod-faults.js';
 import { FAULT_CONDITION } from '../../../../../schemas/messages/chaos.js';
 import type { Pod } from '../../../../../schemas/meta/object.js';
-import { objectStatus } from '../../../../../schemas/windows/object-status.js';
+import { objectStatus } from '../../../../../health/object-status.js';
 import { anObject, inShop } from '../../../../harness/fixtures/rehearsal-manifests.js';
 
 const ISOLATION: ActivePodFault = { id: 'a', action: 'isolate', endsAtMs: 60_000, description: 'isolated' };
@@ -32,5 +32,7 @@ test('a finding names the faults that are still active, and expires even if the 
 test('a ready pod with a fault is not shown as healthy', (t) => {
   t.deepEqual(objectStatus('pods', aReadyPod([ISOLATION]), 'Running'), { status: 'Isolated', health: 'warning' });
   t.deepEqual(objectStatus('pods', aReadyPod([]), 'Running'), { status: 'Running', health: 'ok' });
-  t.is(objectStatus('pods', aReadyPod([ISOLATION]), 'CrashLoopBackOff').health, 'error');
+  const crashing = aReadyPod([ISOLATION]);
+  Object.assign(crashing.status!, { containerStatuses: [{ state: { waiting: { reason: 'CrashLoopBackOff' } } }] });
+  t.is(objectStatus('pods', crashing, 'CrashLoopBackOff').health, 'error');
 });

@@ -1,18 +1,11 @@
-/** Summarizes the state of any object in one word, and judges whether it needs attention. Pure. */
-import { activePodFaults } from '../chaos/active-pod-faults.js';
-import type { PodFaultAction } from '../chaos/pod-faults-api.js';
-import type { Condition, KubeObject, Pod } from '../meta/object.js';
-import { isObserved, podCountsOf } from '../workloads/rollout-progress.js';
-import { isStopped, STOPPED_REPLICAS } from '../stacks/service-actions.js';
-
-/** Most severe first. `neutral` is for objects that have finished, are switched off or have no status. */
-export const HEALTHS = ['error', 'warning', 'progressing', 'ok', 'neutral'] as const;
-export type Health = (typeof HEALTHS)[number];
-
-export interface ObjectStatus {
-  readonly status: string;
-  readonly health: Health;
-}
+/** The word and the tone with which tables show the state of any object. Pure. */
+import { activePodFaults } from '../schemas/chaos/active-pod-faults.js';
+import type { PodFaultAction } from '../schemas/chaos/pod-faults-api.js';
+import type { Condition, KubeObject, Pod } from '../schemas/meta/object.js';
+import { type Health, HEALTHS, type ObjectStatus } from '../schemas/windows/row-health.js';
+import { assess } from './assess.js';
+import { type Assessment, type Verdict, verdictOf } from './assessment.js';
+import { assessPod } from './pod-health.js';
 
 const WORDS: Readonly<Record<Health, string>> = {
   error: 'Failed Error Lost NotReady Unhealthy Degraded Denied FailureTarget',
@@ -22,7 +15,23 @@ const WORDS: Readonly<Record<Health, string>> = {
   neutral: '',
 };
 const HEALTH_BY_WORD = new Map(HEALTHS.flatMap((health) => WORDS[health].split(' ').map((word) => [word, health])));
-const POD_STARTING = /^(Pending|ContainerCreating|PodInitializing|Terminating|SchedulingGated|Init:\d+\/\d+)$/;
+const HEALTH_BY_VERDICT: Readonly<Record<Verdict, Health>> = {
+  failing: 'error',
+  unknown: 'warning',
+  degraded: 'warning',
+  held: 'warning',
+  progressing: 'progressing',
+  healthy: 'ok',
+  off: 'neutral',
+};
+/** The reasons of workloads and Jobs that are not shown as they are. */
+const WORDS_BY_REASON = new Map([
+  ['DeadlineExceeded', 'Stalled'],
+  ['MemberUnreachable', 'Unknown'],
+  ['PartlyStarted', 'Degraded'],
+  ['Completed', 'Complete'],
+]);
+const ROLLOUT_STEPS: readonly string[] = ['Updating', 'OldPodsRemain', 'AwaitingAvailability'];
 const FAULT_STATUSES: Readonly<Record<PodFaultAction, string>> = {
   isolate: 'Isolated',
   'drop-packets': 'LosingPackets',
@@ -42,41 +51,41 @@ function conditionOf(object: KubeObject, type: string): Condition | undefined {
 }
 
 /** A status is computed once for each state of the pod, so a fault counts until the pod's node reports its end. */
-function runningPodStatus(pod: KubeObject, status: string): ObjectStatus {
-  const [fault] = activePodFaults(pod as Pod, 0);
+function podStatus(pod: KubeObject, printed: string): ObjectStatus {
+  const assessment = assessPod(pod as Pod);
+  const { reason } = assessment;
+  const [fault] = reason === 'Ready' || reason === 'NotReady' ? activePodFaults(pod as Pod, 0) : [];
   if (fault) return { status: FAULT_STATUSES[fault.action], health: 'warning' };
-  if (conditionOf(pod, 'Ready')?.status === 'True') return { status, health: 'ok' };
-  return { status: 'NotReady', health: 'warning' };
-}
-
-function podStatus(pod: KubeObject, status: string): ObjectStatus {
-  if (status === 'Running' || status === 'NotReady') return runningPodStatus(pod, status);
-  if (status === 'Completed' || status === 'Succeeded') return { status, health: 'neutral' };
-  if (status === 'Pending' && conditionOf(pod, 'PodScheduled')?.reason === 'Unschedulable')
-    return { status: 'Unschedulable', health: 'warning' };
-  return { status, health: POD_STARTING.test(status) ? 'progressing' : 'error' };
+  // Both are normal for a while, and the list of problems knows for how long.
+  if (reason === 'NotReady' || reason === 'Unschedulable') return { status: reason, health: 'warning' };
+  return { status: printed, health: HEALTH_BY_VERDICT[verdictOf(assessment)] };
 }
 
 function nodeStatus(_: KubeObject, status: string): ObjectStatus {
   return { status, health: status === 'Ready' ? 'ok' : status.startsWith('Ready,') ? 'warning' : 'error' };
 }
 
-function workloadStatus(workload: KubeObject): ObjectStatus {
-  const { spec = {}, status = {}, metadata, kind } = workload;
-  const { wanted, ready, updated } = podCountsOf(workload);
-  if (metadata.deletionTimestamp) return fromWord('Terminating');
-  if (metadata.annotations?.[STOPPED_REPLICAS] && wanted === 0 && isStopped(workload))
-    return ready > 0 ? { status: 'Stopping', health: 'progressing' } : fromWord('Stopped');
-  if (conditionOf(workload, 'Progressing')?.status === 'False') return { status: 'Stalled', health: 'error' };
-  if (spec.paused) return { status: 'Paused', health: 'warning' };
-  if (!isObserved(workload)) return fromWord('Progressing');
-  if (wanted === 0) return { status: kind === 'DaemonSet' ? 'NoNodes' : 'ScaledDown', health: 'neutral' };
-  // With OnDelete or a partition, old pods remain on purpose.
-  const { type, rollingUpdate } = spec.updateStrategy ?? {};
-  const rollsOut = !kind.startsWith('Replica') && type !== 'OnDelete' && !rollingUpdate?.partition;
-  if (rollsOut && updated < Math.max(wanted, status.replicas ?? 0)) return fromWord('Progressing');
-  if (ready >= wanted) return fromWord('Ready');
-  return ready === 0 ? { status: 'Unavailable', health: 'error' } : { status: 'Degraded', health: 'warning' };
+/** For the assessment of a workload or a Job, or the combination of several. */
+export function statusOfAssessment(assessment: Assessment): ObjectStatus {
+  const { reason } = assessment;
+  // Every change of a workload is unobserved for a moment.
+  if (reason === 'NotObserved') return fromWord('Progressing');
+  if (reason === 'Terminating') return fromWord(reason);
+  if (reason === 'PartlyStopped') return { status: reason, health: 'neutral' };
+  const verdict = verdictOf(assessment);
+  const status = ROLLOUT_STEPS.includes(reason) ? wordDuringRollout(verdict) : WORDS_BY_REASON.get(reason);
+  return { status: status ?? reason, health: HEALTH_BY_VERDICT[verdict] };
+}
+
+function wordDuringRollout(verdict: Verdict): string {
+  if (verdict === 'failing') return 'Unavailable';
+  return verdict === 'degraded' ? 'Degraded' : 'Progressing';
+}
+
+/** For the kinds of `assess`. A paused Deployment that is healthy would ignore its next change, so it needs attention. */
+export function workloadStatus(workload: KubeObject): ObjectStatus {
+  const status = statusOfAssessment(assess(workload));
+  return workload['spec']?.paused && status.health !== 'error' ? { status: 'Paused', health: 'warning' } : status;
 }
 
 function genericStatus(object: KubeObject, printed: string): ObjectStatus {

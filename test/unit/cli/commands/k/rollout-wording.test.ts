@@ -1,6 +1,6 @@
 import test from 'ava';
-import { rolloutStatusOf } from '../../../../schemas/workloads/rollout-progress.js';
-import type { KubeObject, ObjectMeta } from '../../../../schemas/meta/object.js';
+import { rolloutStatusOf } from '../../../../../cli/commands/k/rollout-wording.js';
+import type { KubeObject, ObjectMeta } from '../../../../../schemas/meta/object.js';
 
 const deployment = (status: object, replicas = 3): KubeObject => ({
   apiVersion: 'apps/v1',
@@ -69,7 +69,12 @@ const table: readonly [string, object, string, object?][] = [
   ],
   [
     'StatefulSet',
-    { readyReplicas: 3, updatedReplicas: 3 },
+    { readyReplicas: 3, updatedReplicas: 3, availableReplicas: 1 },
+    'Waiting for 2 pods to be available...',
+  ],
+  [
+    'StatefulSet',
+    { readyReplicas: 3, updatedReplicas: 3, availableReplicas: 3 },
     'partitioned roll out complete: 3 new pods have been updated...',
   ],
 ];
