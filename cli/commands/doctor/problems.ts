@@ -1,5 +1,6 @@
 /** Shows the cluster's problems as findings, so that `troupe doctor` fails whenever a critical problem exists. */
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { hasCode } from '../../../client/server-error.js';
 import { bad, type Finding, ok, summarizeNames, warn } from '../../../schemas/findings/finding.js';
 import { keyOf } from '../../../schemas/meta/object.js';
 import type { Problem, ProblemList } from '../../../schemas/problems/problem.js';
@@ -15,7 +16,7 @@ export async function problemFindings(client: Pick<ClusterClient, 'get'>): Promi
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     // A user without the permission, or a cluster without the feature, is no fault of the cluster.
-    const verdict = [403, 404].includes(error.status.code) ? warn : bad;
+    const verdict = hasCode(error, 403) || hasCode(error, 404) ? warn : bad;
     return [verdict(ABOUT, `not checked: ${error.message}`, seeProblems())];
   }
 }

@@ -17,7 +17,7 @@ test('the verdict of any two parts is that of the worse one', (t) => {
   for (const a of all)
     for (const b of all) {
       const worse = VERDICTS.find((verdict) => verdict === verdictOf(a) || verdict === verdictOf(b));
-      t.is(verdictOf(combine([a, b])), worse);
+      t.is(verdictOf(combine([a, b])), worse!);
     }
 });
 
