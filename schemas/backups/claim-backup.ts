@@ -17,12 +17,17 @@ export interface ClaimBackup {
   readonly snapshots: readonly VolumeSnapshot[];
 }
 
-/** `claim` is undefined for a deleted one. Only administrators know the current target's ID. */
+/** The ID of the current target, as far as the record shows it. */
+export const knownTargetIdOf = (status: VolumeBackupStatus | undefined): string | undefined =>
+  status?.currentTargetId ?? status?.snapshots?.at(-1)?.targetId;
+
+/** `claim` is undefined for a deleted one. Only administrators can read the current target's ID in the policy. */
 export function summarizeBackup(
   claim: ClaimIdentity | undefined,
-  { result, message, claimUid, snapshots: all = [] }: VolumeBackupStatus = {},
-  targetId = all.at(-1)?.targetId,
+  status: VolumeBackupStatus = {},
+  targetId = knownTargetIdOf(status),
 ): ClaimBackup {
+  const { result, message, claimUid, snapshots: all = [] } = status;
   const snapshots = all.filter((one) => one.targetId === targetId);
   const last = snapshots.at(-1);
   if (!claim) return { state: 'Deleted', message: 'the claim was deleted', last, snapshots };

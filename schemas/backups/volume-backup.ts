@@ -50,6 +50,8 @@ export interface VolumeBackupStatus extends Catalog<VolumeSnapshot> {
   readonly backupUid?: string;
   /** The claim that the result is about. */
   readonly claimUid?: string | undefined;
+  /** Set once the cluster's target has differed from that of the last snapshot. */
+  readonly currentTargetId?: string | undefined;
   /** For a host path: the node that the result is about. */
   readonly node?: string | undefined;
   /** For creating the claim again. */

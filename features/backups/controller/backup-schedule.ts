@@ -14,6 +14,7 @@ import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { hasLasted, isRunning, mayStartBeside, QUEUE_RECHECK_MS, runsIn } from './backup-queue.js';
 import { type BackupWork, CLUSTER_QUEUE } from './backup-views.js';
 import { updatePolicy } from './catalogs.js';
+import { shouldRetryEarly } from './early-retry.js';
 
 const RETRY_MS = 3_600_000;
 /** Notices jumps of the clock. */
@@ -26,7 +27,7 @@ export async function reconcileSchedule(work: BackupWork): Promise<Outcome> {
   const policy = views.policies.get(POLICY_NAME);
   if (policy) await trackRetention(work, policy);
   if (!policy || policy.spec.suspend || policy.status?.takenOver) return done;
-  const { dueMs, spec } = planNextRun(policy, clock.now());
+  const { dueMs, spec } = planNextRun(policy, clock.now(), shouldRetryEarly(views, policy, clock.now()));
   if (dueMs > clock.now()) return again(Math.min(dueMs - clock.now(), RECHECK_MS));
   if (!wouldStart(spec, unfinished, clock.now())) return again(QUEUE_RECHECK_MS);
   const metadata = { namespace: BACKUP_NAMESPACE, generateName: spec.missingSince ? 'retry-' : 'scheduled-' };
@@ -50,7 +51,11 @@ async function trackRetention(work: BackupWork, policy: BackupPolicy): Promise<v
 }
 
 /** However many scheduled times have passed, one run makes up for them. */
-export function planNextRun({ spec, status = {} }: BackupPolicy, nowMs: number): { dueMs: number; spec: BackupSpec } {
+export function planNextRun(
+  { spec, status = {} }: BackupPolicy,
+  nowMs: number,
+  retriesEarly = false,
+): { dueMs: number; spec: BackupSpec } {
   const { lastScheduleTime, failure } = status;
   const schedule = parseSchedule(spec.schedule);
   if (typeof schedule === 'string') throw new Error(`invalid schedule: ${schedule}`);
@@ -58,7 +63,7 @@ export function planNextRun({ spec, status = {} }: BackupPolicy, nowMs: number):
   if (!lastScheduleTime || parseTime(lastScheduleTime) > nowMs + RECHECK_MS)
     return { dueMs: nowMs, spec: { allNamespaces: true } };
   const dueMs = schedule.next(parseTime(lastScheduleTime), spec.timeZone ?? 'UTC') ?? Infinity;
-  const retryMs = failure ? parseTime(failure.time) + RETRY_MS : Infinity;
+  const retryMs = failure ? parseTime(failure.time) + (retriesEarly ? 0 : RETRY_MS) : Infinity;
   return dueMs <= Math.max(retryMs, nowMs)
     ? { dueMs, spec: { allNamespaces: true } }
     : { dueMs: retryMs, spec: { allNamespaces: true, missingSince: lastScheduleTime } };

@@ -1,5 +1,6 @@
 /** The part of the controller that is loaded on first use: its views, its keys, and what reconciles each. */
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import { hasEnded } from '../../../schemas/backups/backup.js';
 import { keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import type { BackupDependencies } from './backup-controller.js';
 import { isRunning, reconcileQueue } from './backup-queue.js';
@@ -7,6 +8,7 @@ import { BackupRunner } from './backup-runner.js';
 import { reconcileSchedule } from './backup-schedule.js';
 import { type BackupParts, type BackupWork, openViews, queueOf } from './backup-views.js';
 import { ControlNodes } from './control-nodes.js';
+import { recordCurrentTarget } from './current-target.js';
 import { NodeJobs } from './node-jobs.js';
 import { SharedTurns } from './shared-turns.js';
 import { OwnerCheck } from './target-owner.js';
@@ -15,9 +17,10 @@ import { TransferReconciler } from './transfer-reconciler.js';
 /** All other keys are those of VolumeTransfers. */
 const SCHEDULE = '*schedule';
 const OWNER = '*owner';
-/** These are followed by the name of a queue, and by the key of a BackupRun. */
+/** These are followed by the name of a queue, and by the key of a BackupRun or a VolumeBackup. */
 const QUEUE = '*queue ';
 const RUN = '*run ';
+const RECORD = '*record ';
 
 export async function openBackups(
   deps: BackupDependencies,
@@ -32,13 +35,17 @@ export async function openBackups(
 }
 
 export function watchBackups(parts: BackupParts, context: ControllerContext): Controller['reconcile'] {
-  const { policies, runs, transfers, users } = parts.views;
+  const { policies, records, runs, transfers, users } = parts.views;
   const reconciler = new TransferReconciler(parts);
   const ownerCheck = new OwnerCheck();
   context.watch(policies, () => [SCHEDULE, OWNER]);
+  context.watch(records, (_, key) => [RECORD + key]);
+  context.watchChanges(policies, ({ before, after }) =>
+    before?.spec.targetId === after?.spec.targetId ? [] : Array.from(records.all(), ([key]) => RECORD + key),
+  );
   context.watch(runs, (run, key) => [
     QUEUE + queueOf(run),
-    ...(run.spec.allNamespaces ? [SCHEDULE] : []),
+    ...(run.spec.allNamespaces || hasEnded(run) ? [SCHEDULE] : []),
     ...(isRunning(run) ? [RUN + key] : []),
   ]);
   context.watch(transfers, (_, key) => [key]);
@@ -50,6 +57,7 @@ export function watchBackups(parts: BackupParts, context: ControllerContext): Co
     if (key === OWNER) return ownerCheck.reconcile({ ...parts, client });
     if (key.startsWith(QUEUE)) return reconcileQueue({ ...parts, client }, key.slice(QUEUE.length));
     if (key.startsWith(RUN)) return reconcileRun({ ...parts, client }, key.slice(RUN.length));
+    if (key.startsWith(RECORD)) return recordCurrentTarget({ ...parts, client }, key.slice(RECORD.length));
     return reconciler.reconcile(key, client);
   };
 }

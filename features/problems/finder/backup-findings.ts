@@ -1,4 +1,5 @@
 /** Finds failing and overdue backups, and the transfers that keep their pods from starting. Pure. */
+import { assessClaimBackups, type BackupReason, nextBackupAfter } from '../../../health/backup-health.js';
 import { hasExposedCredentials } from '../../../migrations/readers/schemas/backups/exposed-credentials.js';
 import {
   BACKUP_NAMESPACE,
@@ -9,23 +10,9 @@ import {
 } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeBackup } from '../../../schemas/backups/volume-backup.js';
 import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
-import { parseSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import { keyOf, keyOfObject, type KubeObject, type Secret } from '../../../schemas/meta/object.js';
 import { type Finding, type Lookup, MINUTE, sentence, timeOr } from './finding.js';
-
-/** A backup may take its schedule's interval, within these bounds. */
-const GRACE_MIN_MS = 60 * MINUTE;
-const GRACE_MAX_MS = 360 * MINUTE;
-
-/** Uses only the schedule, so that a dead controller cannot hide an overdue backup. */
-function nextBackup({ spec }: BackupPolicy, lastMs: number): { dueMs: number; graceMs: number } {
-  const schedule = parseSchedule(spec.schedule);
-  if (typeof schedule === 'string') throw new Error(`invalid schedule: ${schedule}`);
-  const after = (ms: number): number => schedule.next(ms, spec.timeZone ?? 'UTC') ?? ms;
-  const dueMs = after(lastMs);
-  return { dueMs, graceMs: Math.min(Math.max(after(dueMs) - dueMs, GRACE_MIN_MS), GRACE_MAX_MS) };
-}
 
 const takenOverFinding = (object: KubeObject, { time, message }: { time: string; message: string }): Finding => ({
   reason: 'BackupTargetTakenOver',
@@ -83,7 +70,7 @@ function findInResults(object: KubeObject): Finding[] {
   const policy = object as BackupPolicy;
   const { lastSuccessTime, failure, takenOver } = policy.status ?? {};
   if (takenOver) return [takenOverFinding(object, takenOver)];
-  const { dueMs, graceMs } = nextBackup(policy, timeOr(object, lastSuccessTime));
+  const { dueMs, graceMs } = nextBackupAfter(policy, timeOr(object, lastSuccessTime));
   const fix = (advice: string) =>
     policy.spec.suspend
       ? {
@@ -107,7 +94,7 @@ function findInResults(object: KubeObject): Finding[] {
 }
 
 export function findInVolumeBackup(object: KubeObject): Finding[] {
-  const { result, message, time, claimUid } = (object as VolumeBackup).status ?? {};
+  const { message, time, claimUid } = (object as VolumeBackup).status ?? {};
   const [key, sinceMs] = [keyOfObject(object), timeOr(object, time)];
   const common = { sinceMs, command: `troupe backup now -n ${object.metadata.namespace}` };
   /** Undefined if the record has outlived its claim or the policy. */
@@ -115,26 +102,38 @@ export function findInVolumeBackup(object: KubeObject): Finding[] {
     (await lookup('persistentvolumeclaims', key))?.metadata.uid === claimUid
       ? ((await lookup(BACKUP_POLICY_TYPE, POLICY_NAME)) as BackupPolicy | undefined)
       : undefined;
-  const failing: Finding = {
-    ...common,
-    reason: 'BackupFailing',
-    cause: `The last backup of the claim failed: ${sentence(message)}`,
-    advice: 'Fix the cause, and start a backup.',
-    unless: async (lookup) => !(await findPolicy(lookup)),
-  };
-  const overdue: Finding = {
-    ...common,
-    reason: 'BackupOverdue',
-    cause: `The last backup of the claim is from ${time}.`,
-    advice: 'Start a backup, which shows why it fails or waits.',
-    standsInFor: BACKUP_POLICY_TYPE,
-    async unless(lookup, _list, nowMs) {
+  const unlessReasonIs =
+    (reason: BackupReason): Finding['unless'] =>
+    async (lookup, _list, nowMs) => {
       const policy = await findPolicy(lookup);
-      const next = policy && nextBackup(policy, sinceMs);
-      return !next || nowMs < next.dueMs + next.graceMs;
+      return !policy || assessClaimBackups(object as VolumeBackup, policy, nowMs).reason !== reason;
+    };
+  const startOne = 'Start a backup, which shows why it fails or waits.';
+  return [
+    {
+      ...common,
+      reason: 'BackupFailing',
+      cause: `The last backup of the claim failed: ${sentence(message)}`,
+      advice: 'Fix the cause, and start a backup.',
+      unless: unlessReasonIs('Failed'),
     },
-  };
-  return result === 'Failed' ? [failing] : result === 'BackedUp' ? [overdue] : [];
+    {
+      ...common,
+      reason: 'BackupFailing',
+      cause: `The last scheduled backup failed before it reached the claim, whose last one is from ${time}.`,
+      advice: startOne,
+      standsInFor: BACKUP_POLICY_TYPE,
+      unless: unlessReasonIs('Missed'),
+    },
+    {
+      ...common,
+      reason: 'BackupOverdue',
+      cause: `The last backup of the claim is from ${time}.`,
+      advice: startOne,
+      standsInFor: BACKUP_POLICY_TYPE,
+      unless: unlessReasonIs('Overdue'),
+    },
+  ];
 }
 
 export function findInTransfer(object: KubeObject): Finding[] {

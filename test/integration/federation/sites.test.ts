@@ -125,6 +125,15 @@ test('unchanged manifests run once in each site, with its overrides, hostnames a
   t.regex(stdout, /^shop\/default +3\/3 +6\/6$/m);
 });
 
+test('a Job that fails in its sites fails the Placement until it is deleted', async (t) => {
+  const template = templateOf('broken', { restartPolicy: 'Never' }, { command: ['false'] });
+  await kubectl.apply(objectOf('batch/v1')('Job', 'broken', { template, backoffLimit: 0 }));
+  const pending = () => kubectl.ok('get placement/default -o jsonpath={.status.pending[*].message}');
+  t.regex(await until(pending, (text) => text.includes('a, b, c')), /the Job failed in a, b, c/);
+  await kubectl.ok('delete job/broken');
+  await kubectl.ok('wait placement/default --for=condition=Ready');
+});
+
 test('a site that is offline keeps its pods, is skipped by a rollout, and catches up', async (t) => {
   remote.signal('SIGSTOP');
   await kubectl.ok('wait placement/default --for=jsonpath={.status.reachableClusters}=2 --timeout=60s');

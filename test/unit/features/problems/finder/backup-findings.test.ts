@@ -56,6 +56,14 @@ test("promise 4: a failed backup is a problem, also for the users of the claim's
   t.deepEqual(await problemsAfter(0, claim('Failed')), []);
 });
 
+test("a namespace's users learn of a failed backup that has not reached their claim, but not of another claim's", async (t) => {
+  const failedAt = (time: string) =>
+    policy({ lastScheduleTime: time, failure: { time, message: 'the target is away' } });
+  const missed = { ...failedAt('2026-03-02T03:00:00Z'), ...claim('BackedUp') };
+  t.deepEqual(await problemsAfter(25, missed, false), ['BackupFailing db']);
+  t.deepEqual(await problemsAfter(0, { ...failedAt(START), ...claim('BackedUp') }, false), []);
+});
+
 test('a restic that cannot restore is a problem, although backups succeed', async (t) => {
   const status = { lastSuccessTime: START, outdatedResticNodes: ['m2'] };
   t.deepEqual(await problemsAfter(0, policy(status)), ['ResticOutdated default']);
