@@ -7,6 +7,7 @@ import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import { tryReadDirectory, tryReadJson } from '../runtime/process/try-read.js';
+import { LinkRecord } from './link-record.js';
 
 /** The name of the link in a project, and of the data directory in a home. */
 export const DATA_DIRECTORY = '.troupe';
@@ -19,6 +20,8 @@ export interface HomeRecord {
   readonly identity?: string | undefined;
   /** The data directory's path before it was moved out of its project. */
   readonly movedFrom?: string | undefined;
+  /** The identity of the directory that is being copied here. While that is in the project, nothing uses the copy. */
+  readonly copyOf?: string | undefined;
 }
 
 export interface ProjectData extends HomeRecord {
@@ -50,14 +53,14 @@ export const linkIn = (project: string): string => path.join(project, DATA_DIREC
 /** Undefined unless `data` is the data directory of a home that this user can read. */
 export function readProjectData(data: string): ProjectData | undefined {
   if (path.basename(data) !== DATA_DIRECTORY) return undefined;
-  const { project, identity, movedFrom } = tryReadJson<Partial<HomeRecord> | null>(recordFileOf(data)) ?? {};
+  const { project, identity, movedFrom, copyOf } = tryReadJson<Partial<HomeRecord> | null>(recordFileOf(data)) ?? {};
   // A project may have a file of the same name.
   const isHome = typeof project === 'string' && path.basename(path.dirname(path.dirname(data))) === 'troupe';
-  return isHome ? { data, project, identity, movedFrom } : undefined;
+  return isHome ? { data, project, identity, movedFrom, copyOf } : undefined;
 }
 
-export function writeProjectData({ data, project, movedFrom }: ProjectData): void {
-  const record: HomeRecord = { project, identity: identityOf(project), movedFrom };
+export function writeProjectData({ data, project, movedFrom, copyOf }: ProjectData): void {
+  const record: HomeRecord = { project, identity: identityOf(project), movedFrom, copyOf };
   writeFileAtomicSync(recordFileOf(data), `${JSON.stringify(record)}\n`, 0o600);
 }
 
@@ -66,6 +69,8 @@ export function identityOf(project: string): string | undefined {
   const stats = statSync(project, { throwIfNoEntry: false });
   return stats && `${stats.ino} ${stats.birthtimeMs}`;
 }
+
+export const linkRecordOf = (project: string): LinkRecord => new LinkRecord(project, identityOf(project));
 
 export function listProjectData(): ProjectData[] {
   const state = stateDirectory();
@@ -118,15 +123,18 @@ export function resolveDataDirectory(directory: string): string {
   const link = path.resolve(directory);
   if (path.basename(link) !== DATA_DIRECTORY) return link;
   const project = path.dirname(link);
-  const unlinked = lacksLink(project) ? findProjectData(project) : undefined;
-  if (!unlinked) return followProjectLink(link)?.data ?? link;
+  const unlinked = lacksLink(project) ? findLostTarget(project) : undefined;
+  if (unlinked === undefined) return followProjectLink(link)?.data ?? link;
   try {
-    symlinkSync(unlinked.data, link);
+    symlinkSync(unlinked, link);
   } catch {
     // Another command was faster, or the project is read-only. The cluster is usable either way.
   }
-  return unlinked.data;
+  return readProjectData(unlinked)?.data ?? link;
 }
+
+const findLostTarget = (project: string): string | undefined =>
+  findProjectData(project)?.data ?? linkRecordOf(project).findTarget();
 
 /** The inverse of `resolveDataDirectory`, also for a file in the directory: the path that the user knows. */
 export function pathInProject(file: string): string {
@@ -139,8 +147,10 @@ export function pathInProject(file: string): string {
 export function forgetIfDeleted(data: string): void {
   const home = readProjectData(data);
   if (!home || lstatSync(data, { throwIfNoEntry: false })) return;
-  for (const project of [home.project, process.cwd()])
+  for (const project of [home.project, process.cwd()]) {
     if (isLinked({ data, project })) rmSync(linkIn(project), { force: true });
+    linkRecordOf(project).remove(data);
+  }
   rmSync(recordFileOf(data), { force: true });
   if (tryReadDirectory(path.dirname(data)).length === 0) rmdirSync(path.dirname(data));
 }

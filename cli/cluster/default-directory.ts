@@ -1,6 +1,6 @@
 /** Gives a command that may create the default data directory a place for it outside the project. */
 import { hash } from 'node:crypto';
-import { existsSync, lstatSync, rmSync, statfsSync, symlinkSync } from 'node:fs';
+import { existsSync, lstatSync, statfsSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { requireDefaultDirectory } from '../../client/find-cluster.js';
 import {
@@ -10,6 +10,7 @@ import {
   identityOf,
   isLinked,
   linkIn,
+  linkRecordOf,
   type ProjectData,
   readProjectData,
   stateDirectory,
@@ -17,9 +18,9 @@ import {
   writeProjectData,
 } from '../../client/project-data.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
-import { runProgram } from '../../runtime/programs/run-program.js';
 import { unsafeFileSystemOf } from '../../runtime/snapshots/mount-check.js';
-import { nearestReal } from '../../server/process/machine-directories.js';
+import { removeCopiedTree } from '../../server/lifecycle/unfinished-copy.js';
+import { isMountPoint, nearestReal } from '../../server/process/machine-directories.js';
 import { stderr } from '../../server/process/terminal.js';
 import { excludeFromGit } from './exclude-from-git.js';
 
@@ -35,9 +36,17 @@ const isTemporary = (directory: string): boolean =>
  * False if the state directory would lose the cluster, as in a container that has only the project in a volume, or if
  * the store would refuse it, as in a home directory on NFS.
  */
-export function hasLastingState(project: string): boolean {
+function hasLastingState(project: string): boolean {
   if (unsafeFileSystemOf(nearestReal(stateDirectory())) !== undefined) return false;
   return !isTemporary(stateDirectory()) || isTemporary(project);
+}
+
+/** Whether `directory` is a `.troupe` of this user that is in its project, and that a start would move out of it. */
+export function isMovable(directory: string): boolean {
+  const stats = lstatSync(directory, { throwIfNoEntry: false });
+  if (path.basename(directory) !== DATA_DIRECTORY || !stats?.isDirectory() || readProjectData(directory)) return false;
+  // A mount point was put there on purpose.
+  return stats.uid === process.geteuid?.() && !isMountPoint(directory) && hasLastingState(path.dirname(directory));
 }
 
 /** Whether the home is another project's, or already has data although a directory is to be moved into it. */
@@ -54,11 +63,8 @@ export const leftoverOf = ({ project, data }: ProjectData): string =>
 /** The cluster no longer needs it, so a failure only warns. The next start tries again. */
 export async function removeLeftover(home: ProjectData): Promise<void> {
   const leftover = leftoverOf(home);
-  // A link of that name is not Troupe's, and `chmod` would follow it.
-  if (!lstatSync(leftover, { throwIfNoEntry: false })?.isDirectory()) return;
   try {
-    await runProgram('chmod', ['-R', 'u+rwX', leftover]); // A volume may have read-only directories.
-    rmSync(leftover, { recursive: true });
+    await removeCopiedTree(leftover);
   } catch (error) {
     stderr.line(`Warning: delete ${leftover}, an old copy of the cluster's keys: ${(error as Error).message}`);
   }
@@ -86,7 +92,7 @@ export function createHome(record: HomeRecord): ProjectData {
   }
 }
 
-export async function linkProject(home: ProjectData): Promise<void> {
+export function linkProject(home: ProjectData): void {
   try {
     symlinkSync(home.data, linkIn(home.project));
   } catch (error) {
@@ -96,7 +102,8 @@ export async function linkProject(home: ProjectData): Promise<void> {
         `failed to create ${linkIn(home.project)}: ${(error as Error).message}. Choose a directory with --data`,
       );
   }
-  await excludeFromGit(home.project, DATA_DIRECTORY);
+  excludeFromGit(home.project, DATA_DIRECTORY);
+  linkRecordOf(home.project).save(home.data);
 }
 
 /**
@@ -109,7 +116,8 @@ export async function prepareDefaultDirectory(): Promise<string> {
   const known = readProjectData(found);
   if (known) {
     const hasMoved = known.project !== project || known.identity !== identityOf(project);
-    if (hasMoved) writeProjectData({ ...known, project });
+    if (hasMoved || known.copyOf !== undefined) writeProjectData({ ...known, project, copyOf: undefined });
+    linkRecordOf(project).save(found); // The repository may be newer than the cluster.
     if (existsSync(found)) await removeLeftover({ ...known, project });
     return found;
   }
@@ -119,6 +127,6 @@ export async function prepareDefaultDirectory(): Promise<string> {
   if (!hasLastingState(project)) return found;
   const home = createHome({ project });
   process.once('exit', () => forgetIfDeleted(home.data));
-  await linkProject(home);
+  linkProject(home);
   return home.data;
 }

@@ -25,6 +25,7 @@ async function warnOfSecondCluster(up: Command): Promise<void> {
 async function moveOutOfProject(up: Command): Promise<void> {
   const isInProject = lstatSync(DATA_DIRECTORY, { throwIfNoEntry: false })?.isDirectory() === true;
   if (up.getOptionValueSource('data') !== 'default' || !isInProject) return;
+  if (process.connected && up.getOptionValue('detach') === false) return; // The parent of `--detach` has just tried.
   const data = await (await import('./up/move-out-of-project.js')).moveOutOfProject(process.cwd());
   up.setOptionValueWithSource('data', data, 'default');
 }

@@ -165,6 +165,8 @@ async function deleteState(dataDirectory: string, asRoot: RootWork): Promise<str
   await assertNoMounts(own);
   const left = isStoreElsewhere ? emptyDirectory(store) : [];
   if (left.length > 0) throw new Error(left.join('; '));
+  // Otherwise the next command would link the project to such a copy.
+  await (await import('./unfinished-copy.js')).removeUnfinishedCopies(dataDirectory);
   for (const file of own) await asRoot({ kind: 'remove', path: file });
   removeGitIgnore(dataDirectory, clusterFiles);
   const others = readdirSync(dataDirectory).filter((name) => !isClusterFile(name) && name !== LOST_AND_FOUND);

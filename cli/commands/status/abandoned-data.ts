@@ -7,6 +7,7 @@ import {
   listProjectData,
   type ProjectData,
 } from '../../../client/project-data.js';
+import { isUnfinishedCopy } from '../../../server/lifecycle/unfinished-copy.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { visibleCluster } from '../../../server/process/run-file.js';
 
@@ -15,7 +16,7 @@ const isReachable = (home: ProjectData): boolean =>
 
 export function describeAbandonedData(): string[] {
   const stopped = listProjectData().filter(({ data }) => existsSync(data) && visibleCluster(data) === undefined);
-  const abandoned = stopped.filter((home) => !isReachable(home));
+  const abandoned = stopped.filter((home) => !isReachable(home) && !isUnfinishedCopy(home));
   if (abandoned.length === 0) return [];
   return [
     '',

@@ -28,6 +28,7 @@ import { describeAbandonedData } from './abandoned-data.js';
 import { describeParts, type DistributedParts } from './distributed-parts.js';
 import { describeHeldPods } from './held-pods.js';
 import { describePausedPods, type PausedPod, readPausedPods } from './paused-pods.js';
+import { describeUnmovedData } from './unmoved-data.js';
 import { readExclusion } from '../../../fleet/state/exclusion.js';
 
 const answerDeadlineMs = 3_000;
@@ -82,8 +83,15 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
   // Another user's cluster is not in the list, so an empty list must not pass for a stopped cluster.
   const runFile = runFileIn(wanted ?? likelyDirectory());
   if (clusters.length === 0) assertReadable(runFile);
+  const trusted = running.filter(({ distrust }) => distrust === undefined);
+  const directories = [wanted ?? likelyDirectory(), ...trusted.map(({ directory }) => directory)];
   if (output === 'json') stdout.json(clusters);
-  else stdout.lines([...linesOf(clusters, wanted), ...(isNamed ? [] : describeAbandonedData())]);
+  else
+    stdout.lines([
+      ...linesOf(clusters, wanted),
+      ...describeUnmovedData(directories),
+      ...(isNamed ? [] : describeAbandonedData()),
+    ]);
   assertReadable(runFile);
 }
 

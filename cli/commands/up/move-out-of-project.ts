@@ -1,32 +1,37 @@
 /** Moves a `.troupe` that is a directory into the state directory, and leaves a link. It stops no pod. */
 import { hash } from 'node:crypto';
-import { existsSync, lstatSync, readdirSync, renameSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
-import { forgetIfDeleted, linkIn, resolveDataDirectory, stateDirectory } from '../../../client/project-data.js';
+import {
+  forgetIfDeleted,
+  identityOf,
+  linkIn,
+  type ProjectData,
+  resolveDataDirectory,
+  stateDirectory,
+  writeProjectData,
+} from '../../../client/project-data.js';
 import { ensureDirectory } from '../../../runtime/process/make-directory.js';
 import { flushDirectorySync } from '../../../runtime/process/sync-directory.js';
 import { DirectoryInUseError, type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { mountsBelow } from '../../../node-agent/volumes/mounts.js';
 import { takeDown } from '../../../server/lifecycle/down.js';
 import { mayHaveContainers } from '../../../server/lifecycle/may-have-containers.js';
+import { removeUnfinishedCopies } from '../../../server/lifecycle/unfinished-copy.js';
 import { isClusterFile, isDataDirectory } from '../../../server/node/data-directory.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { isMountPoint, MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
+import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
 import { Progress } from '../../../server/process/progress.js';
 import { visibleCluster } from '../../../server/process/run-file.js';
-import {
-  createHome,
-  hasLastingState,
-  leftoverOf,
-  linkProject,
-  removeLeftover,
-} from '../../cluster/default-directory.js';
+import { noteUndoneWork } from '../../../server/process/undone-work.js';
+import { createHome, isMovable, leftoverOf, linkProject, removeLeftover } from '../../cluster/default-directory.js';
 import { copyVerified } from './copy-verified.js';
 
 /** Returns the data directory, which stays in the project if it cannot move now. It can be repeated after a kill. */
 export async function moveOutOfProject(project: string): Promise<string> {
   const directory = linkIn(project);
-  if (!isMovable(directory)) return directory;
+  // A running cluster is not started by this command.
+  if (!isMovable(directory) || visibleCluster(directory)) return resolveDataDirectory(directory);
   const lock = await lockMove(project);
   try {
     // Another start may have moved it meanwhile.
@@ -49,36 +54,35 @@ async function lockMove(project: string): Promise<DirectoryLock | undefined> {
   }
 }
 
+const STILL_IN_PROJECT =
+  '.troupe is still in the project, where `git clean -x` deletes it and `docker build` copies it';
+
+/** The cluster starts in any case. A move that has to wait is no failure, because an upgrade leaves pods running. */
 async function moveOrWarn(directory: string, progress: Progress): Promise<void> {
   try {
-    await clearMachine(directory, progress);
+    await removeUnfinishedCopies(directory);
+    const user = await clearMachine(directory, progress);
+    if (user !== undefined) return progress.print(`Warning: ${STILL_IN_PROJECT}: ${user}, then start again.`);
     const data = await withStoreLocked(directory, () => move(directory, progress));
     progress.print(`Moved the cluster's keys and volumes out of the project, to ${data}. .troupe is now a link.`);
   } catch (error) {
     progress.print(
-      `Warning: .troupe is still in the project, where \`git clean -x\` deletes it and \`docker build\` copies it: ${(error as Error).message}.`,
+      `Warning: ${STILL_IN_PROJECT}. The move failed: ${(error as Error).message}. Correct that, run \`${commandLine('down')}\` and start again, or pass --data .troupe to leave it there.`,
     );
+    noteUndoneWork();
   }
 }
 
-/** A mount point was put there on purpose, and a running cluster is not started by this command. */
-const isMovable = (directory: string): boolean =>
-  statSync(directory).uid === process.geteuid?.() &&
-  !isMountPoint(directory) &&
-  hasLastingState(path.dirname(directory)) &&
-  visibleCluster(directory) === undefined;
-
-/** Ends the cluster's helper processes, which know the old path. Throws if anything else may use the directory. */
-async function clearMachine(directory: string, progress: Progress): Promise<void> {
+/** Stops the cluster's helper processes, which know the old path. Returns what else may use the directory, and the fix. */
+async function clearMachine(directory: string, progress: Progress): Promise<string | undefined> {
   const foreign = readdirSync(directory, { withFileTypes: true }).find(
     (entry) => entry.isDirectory() && !isClusterFile(entry.name) && entry.name !== MANIFESTS_DIRECTORY,
   );
-  if (foreign) throw new Error(`another process may use .troupe/${foreign.name}. Move that away, then start again`);
-  if (await mayHaveContainers(directory))
-    throw new Error(`pods may be using it. Run \`${commandLine('down')}\`, then start again`);
+  if (foreign) return `another process may use .troupe/${foreign.name}. Move that away`;
+  if (await mayHaveContainers(directory)) return `pods may be using it. Run \`${commandLine('down')}\``;
   if (isDataDirectory(directory)) await takeDown({ data: directory, purge: false, yes: false }, progress);
   const [mount] = await mountsBelow(directory);
-  if (mount !== undefined) throw new Error(`${mount} is a mount point. Unmount it, then start again`);
+  return mount === undefined ? undefined : `${mount} is a mount point. Unmount it`;
 }
 
 async function withStoreLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
@@ -98,17 +102,29 @@ async function move(directory: string, progress: Progress): Promise<string> {
   try {
     renameSync(directory, home.data);
   } catch (error) {
-    try {
-      if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
-      await progress.step(`Copying .troupe to ${home.data}`, () => copyVerified(directory, home.data));
-      renameSync(directory, leftoverOf(home));
-    } finally {
+    if ((error as NodeJS.ErrnoException).code !== 'EXDEV') {
       forgetIfDeleted(home.data);
+      throw error;
     }
+    await moveByCopy(directory, home, progress);
   }
   flushDirectorySync(path.dirname(home.data));
-  await linkProject(home);
+  linkProject(home);
   flushDirectorySync(project);
   await removeLeftover(home);
   return home.data;
+}
+
+/** The renaming of the original decides: after a kill before it, the next start deletes the copy. */
+async function moveByCopy(directory: string, home: ProjectData, progress: Progress): Promise<void> {
+  try {
+    writeProjectData({ ...home, copyOf: identityOf(directory) });
+    await progress.step(`Copying .troupe to ${home.data}`, () => copyVerified(directory, home.data));
+    renameSync(directory, leftoverOf(home));
+  } catch (error) {
+    await removeUnfinishedCopies(directory);
+    throw error;
+  }
+  flushDirectorySync(home.project);
+  writeProjectData(home);
 }

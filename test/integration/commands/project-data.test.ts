@@ -1,6 +1,8 @@
 /** The default data directory is outside the project, which has only a link to it. */
 import { execFile, execFileSync } from 'node:child_process';
 import {
+  chmodSync,
+  chownSync,
   cpSync,
   existsSync,
   globSync,
@@ -8,20 +10,24 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
+import { identityOf, writeProjectData } from '../../../client/project-data.js';
 import { ensureInstallation } from '../../../features/backups/cluster/local-cluster.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
-import { skipIf } from '../../harness/skip-if.js';
+import { asRoot, skipIf } from '../../harness/skip-if.js';
 
 const UP = 'up --detach --runtime simulated --api 127.0.0.1:0';
 
@@ -35,9 +41,12 @@ function aMachine(t: ExecutionContext, parents = [tmpdir(), tmpdir()]) {
   mkdirSync(project);
   const homes = () => globSync(path.join(state, 'troupe', '*')).map((home) => path.join(home, '.troupe'));
   const env = { ...process.env, XDG_STATE_HOME: state, npm_lifecycle_event: undefined, INIT_CWD: undefined };
-  const troupe = async (line: string, cwd = project) => {
+  const troupe = async (line: string, cwd = project, variables: NodeJS.ProcessEnv = {}) => {
     const args = [troupeEntryPoint, ...line.split(' ')];
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd, env });
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, args, {
+      cwd,
+      env: { ...env, ...variables },
+    });
     return stdout + stderr;
   };
   t.teardown(async () => {
@@ -45,7 +54,7 @@ function aMachine(t: ExecutionContext, parents = [tmpdir(), tmpdir()]) {
       if (runningCluster(data)) await troupe(`down --data ${data}`, root);
     for (const directory of [root, state]) rmSync(directory, { recursive: true, force: true });
   });
-  return { root, project, link: path.join(project, '.troupe'), homes, troupe };
+  return { root, state, project, link: path.join(project, '.troupe'), homes, troupe };
 }
 
 test.serial('a cluster survives the deletion of its link, and a purge removes link and home', async (t) => {
@@ -144,3 +153,128 @@ skipIf(isOtherFileSystem && isLasting ? undefined : 'needs a lasting and a tempo
     t.deepEqual([lstatSync(link).isDirectory(), homes()], [true, []]);
   },
 );
+
+const ADVICE = /^(shop\/)?\.troupe is still in its project.*`.*down && .* --detach`/m;
+
+test.serial('a move that fails leaves the cluster running, exits with 1, and can be repeated', async (t) => {
+  const { state, link, troupe } = aMachine(t);
+  await troupe(`${UP} --data .troupe`);
+  await troupe('down');
+  writeFileSync(path.join(state, 'troupe'), 'a file in place of the directory');
+  const { message } = await t.throwsAsync(troupe('up --detach'), { code: 1 });
+  t.is(message.match(/The move failed: failed to create a data directory/g)?.length, 1);
+  t.truthy(runningCluster(link));
+  t.regex(await troupe('status'), ADVICE);
+  rmSync(path.join(state, 'troupe'));
+  await troupe('down');
+  await troupe('up --detach');
+  t.true(lstatSync(link).isSymbolicLink());
+  t.notRegex(await troupe('status'), ADVICE);
+});
+
+test.serial('a move that has to wait is no failure, and the status names the command for it', async (t) => {
+  const { root, link, troupe } = aMachine(t);
+  await troupe(`${UP} --data .troupe`);
+  await troupe('down');
+  mkdirSync(path.join(link, 'node'));
+  t.regex(await troupe('up --detach'), /still in the project.*another process may use/);
+  t.regex(await troupe('status', root), ADVICE);
+});
+
+/** Leaves what a kill right after the copy to another file system does. Returns the copy. */
+async function interruptMove({ state, project, link, troupe }: ReturnType<typeof aMachine>): Promise<string> {
+  await troupe(`${UP} --data .troupe`);
+  await troupe('down');
+  const data = path.join(state, 'troupe', 'shop-copy', '.troupe');
+  cpSync(link, data, { recursive: true });
+  writeProjectData({ data, project, movedFrom: link, copyOf: identityOf(link) });
+  return data;
+}
+
+test.serial('the start after an interrupted move discards the copy, and keeps later writes', async (t) => {
+  const machine = aMachine(t);
+  const { link, homes, troupe } = machine;
+  await interruptMove(machine);
+  t.notRegex(await troupe('status'), /--purge/);
+  await troupe('up --detach --data .troupe');
+  await troupe('k create job orders --image=app:1');
+  await troupe('down');
+  await troupe('up --detach');
+  t.deepEqual(homes(), [realpathSync(link)]);
+  t.regex(await troupe('k get jobs'), /orders/);
+});
+
+test.serial('a purge after an interrupted move deletes the copy too', async (t) => {
+  const machine = aMachine(t);
+  await interruptMove(machine);
+  await machine.troupe('down --purge --yes');
+  t.deepEqual(machine.homes(), []);
+});
+
+withMemory('a finished move is never taken for an interrupted one', async (t) => {
+  const { root, link, homes, troupe } = aMachine(t, [MEMORY, tmpdir()]);
+  await troupe(`${UP} --data .troupe`);
+  await troupe('down');
+  cpSync(link, path.join(root, 'old'), { recursive: true });
+  await troupe('up --detach');
+  await troupe('down');
+  const moved = realpathSync(link);
+  rmSync(link);
+  renameSync(path.join(root, 'old'), link);
+  await troupe('up --detach');
+  t.deepEqual(homes().toSorted(), [moved, realpathSync(link)].toSorted());
+  t.true(existsSync(path.join(moved, 'store.key')));
+});
+
+test.serial('a link with the name of a copied directory is not followed', async (t) => {
+  const { root, link, troupe } = aMachine(t);
+  await troupe(UP);
+  await troupe('down');
+  const file = path.join(root, 'other', 'file');
+  mkdirSync(path.dirname(file));
+  writeFileSync(file, 'kept', { mode: 0o400 });
+  symlinkSync(path.dirname(file), `${link}.copied-to-${path.basename(path.dirname(realpathSync(link)))}`);
+  await troupe('up --detach');
+  t.deepEqual([readFileSync(file, 'utf8'), statSync(file).mode & 0o777], ['kept', 0o400]);
+});
+
+const git = (cwd: string, ...args: string[]) => execFileSync('git', args, { cwd, env: { PATH: process.env['PATH'] } });
+
+test.serial(
+  'after `git clean`, a command with another state directory finds the cluster, as sudo has one',
+  async (t) => {
+    const { root, project, link, homes, troupe } = aMachine(t);
+    const other = { XDG_STATE_HOME: path.join(root, 'other-state') };
+    git(project, 'init', '-q');
+    await troupe(UP);
+    await troupe('k create job orders --image=app:1');
+    await troupe('down');
+    git(project, 'clean', '-xfd');
+    const copy = path.join(root, 'copy');
+    cpSync(project, copy, { recursive: true });
+    await t.throwsAsync(troupe('k get jobs', copy), { message: /no cluster found/ });
+    await troupe('up --detach', project, other);
+    t.deepEqual(homes(), [realpathSync(link)]);
+    t.regex(await troupe('k get jobs'), /orders/);
+    await troupe('down --purge --yes');
+    t.deepEqual(globSync('.git/troupe*', { cwd: project }), []);
+  },
+);
+
+const NOBODY = 65_534;
+
+asRoot("after `git clean`, a start without sudo refuses to replace root's cluster", async (t) => {
+  const { root, project, troupe } = aMachine(t);
+  git(project, 'init', '-q');
+  await troupe(UP);
+  await troupe('down');
+  git(project, 'clean', '-xfd');
+  chmodSync(root, 0o755);
+  chownSync(project, NOBODY, NOBODY);
+  const env = { PATH: process.env['PATH'], HOME: project };
+  const asUser = { cwd: project, env, uid: NOBODY, gid: NOBODY };
+  await t.throwsAsync(promisify(execFile)(process.execPath, [troupeEntryPoint, ...UP.split(' ')], asUser), {
+    message: /is a link to another user's directory: run as that user, for example with sudo/,
+  });
+  t.deepEqual(readdirSync(project).toSorted(), ['.git', '.troupe']);
+});
