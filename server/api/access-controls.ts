@@ -36,9 +36,7 @@ export async function loadAccessControls(flags: AccessFlags, context: ProcessCon
     disabledBundles: parseBundleNames(flags.disableCrdBundles),
     tokenRules: await loadTokenRules(flags),
     ...(await loadAudit(flags, context)),
-    ...(hasTokenSources(flags)
-      ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, context)
-      : {}),
+    ...(await loadAuthenticators(flags, context)),
     listeners: await Promise.all(features.flatMap((feature) => feature.prepareListener?.(flags, context) ?? [])),
     proxies:
       requestheaderClientCaFile === undefined
@@ -53,4 +51,12 @@ export async function loadAccessControls(flags: AccessFlags, context: ProcessCon
         ? undefined
         : await (await import('../auth/authorization-file.js')).loadAuthorizationConfig(authorizationConfig, context),
   };
+}
+
+async function loadAuthenticators(flags: AccessFlags, context: ProcessContext): Promise<TokenSources> {
+  const sources = hasTokenSources(flags)
+    ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, context)
+    : {};
+  if (flags.anonymousAuth !== false || sources.anonymous) return sources;
+  return { ...sources, anonymous: { isEnabled: false } };
 }

@@ -5,6 +5,7 @@ import type { TeamDashboardFlags } from '../flags/dashboard-flags.js';
 import type { TokenFlags } from './token-flags.js';
 
 export interface AccessFlags extends AdmissionFlags, AuditFlags, TeamDashboardFlags, TokenFlags {
+  readonly anonymousAuth?: boolean;
   readonly authenticationConfig?: string;
   readonly disableCrdBundles?: string;
   readonly tokenAuthFile?: string;

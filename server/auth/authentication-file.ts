@@ -1,4 +1,5 @@
 /** Authenticates tokens from external OIDC issuers (`--authentication-config`), in addition to the cluster's own. */
+import { readFileSync } from 'node:fs';
 import type { TokenVerifier } from '../../gateway/access/authenticator.js';
 import { JwtAuthenticator } from '../../gateway/access/jwt/jwt-authenticator.js';
 import type { GetJson } from '../../gateway/access/jwt/issuer-keys.js';
@@ -16,6 +17,20 @@ const getJson: GetJson = async (url, caPem) => {
   if (status !== 200) throw new Error(`Get "${url}": status ${status}`);
   return parseJson(body).value;
 };
+
+const PUBLIC_PATHS = ['/healthz', '/livez', '/readyz', '/version'];
+
+/** Whether the file denies anonymous clients a path that they can read without it. False if it is missing or invalid. */
+export function closesPublicPaths(file: string): boolean {
+  try {
+    const { anonymous } = parseAuthenticationConfiguration(readSettings(readFileSync(file)), []);
+    if (!anonymous) return false;
+    const { isEnabled, paths = PUBLIC_PATHS } = anonymous;
+    return !isEnabled || !PUBLIC_PATHS.every((path) => paths.includes(path));
+  } catch {
+    return false;
+  }
+}
 
 /** Throws an Error that names the file, with one line per problem. */
 export async function loadAuthenticationConfig(

@@ -107,6 +107,10 @@ export function withAccessFlags(command: Command): Command {
       "How long to cache the token webhook's responses (default: 2m0s)",
     )
     .option(
+      '--no-anonymous-auth',
+      'Require credentials for the health and version endpoints too, unless --authentication-config has an anonymous section',
+    )
+    .option(
       '--requestheader-client-ca-file <file>',
       'CA of authenticating proxies, which identify users in request headers',
     )

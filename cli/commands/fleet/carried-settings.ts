@@ -11,6 +11,7 @@ import { readLastStart } from '../../../server/process/last-start.js';
 import { hasLifetime } from '../../flags/up/flag-lifetimes.js';
 import { describeFlags, pickFlags } from '../../flags/up/flag-values.js';
 import { readKeptConfigFile } from '../../flags/up/kept-config-file.js';
+import { assertAuthorizersAreKept } from '../../flags/up/kept-guards.js';
 import { NO_START, withoutContradicted } from '../../flags/up/kept-settings.js';
 import { readMachineSettings } from '../../flags/up/machine-settings.js';
 
@@ -24,6 +25,7 @@ const GUARDS = [
   '--audit-webhook-config-file',
   '--authorization-config',
   '--enable-admission-plugins',
+  '--no-anonymous-auth',
   '--service-account-max-token-expiration',
 ];
 
@@ -41,6 +43,7 @@ export async function carrySettings(from: string, options: InitOptions): Promise
   const isOpen = (flag: string): boolean => !(flag in given) && !NOT_MENTIONED.includes(flag);
   const all = { ...readKeptConfigFile(config, from), ...settings, ...readMachineSettings(from), ...pending };
   const kept = withoutContradicted(pickFlags(all, isOpen), given);
+  assertAuthorizersAreKept(kept, given, from);
   const carried = await findValid(kept, given, options.runtime);
   const revoked = pickFlags(flags, (flag) => hasLifetime(flag, 'revocable') && isOpen(flag));
   const dropped = { ...pickFlags(kept, (flag) => !(flag in carried)), ...revoked };

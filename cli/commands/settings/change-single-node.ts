@@ -11,6 +11,7 @@ import { runningCluster } from '../../../server/process/run-file.js';
 import { hasLifetime, isKept } from '../../flags/up/flag-lifetimes.js';
 import { parseFlagValues, pickFlags, toArguments } from '../../flags/up/flag-values.js';
 import { readKeptConfigFile } from '../../flags/up/kept-config-file.js';
+import { assertAuthorizersAreKept } from '../../flags/up/kept-guards.js';
 import type { StartRecord } from '../../flags/up/kept-settings.js';
 import { MACHINE_FIELDS } from '../../flags/up/machine-settings.js';
 import { assertOwnEdgeAddress, checkFlags } from './check-flags.js';
@@ -38,6 +39,8 @@ async function change(data: string, wanted: SettingsChange, options: ChangeOptio
   const restarter = run && !isContainerInit(run) ? await openRestarter(data, run, before, progress) : undefined;
   for (const flag of flags) restarter?.assertChangeable(flag);
   assertNotInKeptFile(data, after, wanted.unset);
+  if ('--authorization-mode' in wanted.set)
+    assertAuthorizersAreKept({ ...readKeptConfigFile(after.config, data), ...after.settings }, wanted.set, data);
   if (isApplied(before, wanted)) return progress.print('These settings are already applied.');
   assertOwnEdgeAddress(wanted.set);
   if (restarter) await restarter.check(after);

@@ -14,6 +14,7 @@ import {
   type StartRecord,
   type StartRequest,
 } from '../../flags/up/kept-settings.js';
+import { assertAuthorizersAreKept, findImpliedGuards } from '../../flags/up/kept-guards.js';
 import { readMachineSettings } from '../../flags/up/machine-settings.js';
 import type { UpOptions } from '../../flags/up/up-options.js';
 import type { UpRequest } from './up.js';
@@ -35,13 +36,19 @@ export class StartSettings {
   readonly #before: SettingFlags;
   readonly #given: SettingFlags;
   readonly #typed: SettingFlags;
-  readonly #plan: StartPlan;
+  #plan: StartPlan;
 
-  /** Throws a one-line Error if the record of the last start is damaged, or its configuration file is gone. */
+  /**
+   * Throws a one-line Error if the record of the last start is damaged, its configuration file is gone, or a flag
+   * would remove a guard.
+   */
   static async load(options: UpRequest, dataDirectory: string): Promise<StartSettings> {
     const recorded = readLastStart(dataDirectory);
     const last = recorded ? toStartRecord(recorded) : NO_START;
-    return new StartSettings(options, dataDirectory, last, await readConfigFile(options, last, dataDirectory));
+    const start = new StartSettings(options, dataDirectory, last, await readConfigFile(options, last, dataDirectory));
+    assertAuthorizersAreKept(start.#plan.added, start.#given, dataDirectory);
+    await start.#keepImpliedGuards();
+    return start;
   }
 
   private constructor(
@@ -55,6 +62,13 @@ export class StartSettings {
     this.#given = parseFlagValues(givenOptions.args, process.cwd());
     this.#typed = parseFlagValues(givenOptions.typedArgs, process.cwd());
     this.#plan = planStart(last, { given: this.#given, typed: this.#typed, ...file });
+  }
+
+  async #keepImpliedGuards(): Promise<void> {
+    // Release 0.3.0 recorded only the file. If the last start had the setting, the user may have unset it since.
+    const earlier = '--no-anonymous-auth' in this.#last.flags ? {} : this.#last.flags;
+    const guards = await findImpliedGuards({ ...earlier, ...this.#given });
+    this.#plan = { added: { ...this.#plan.added, ...guards }, settings: { ...this.#plan.settings, ...guards } };
   }
 
   /** The options as if the kept flags had been given too. */

@@ -33,6 +33,7 @@ export const FLAGS_BY_LIFETIME = {
     '--load-balancer',
     '--load-balancer-pool',
     '--max-concurrent-image-pulls',
+    '--no-anonymous-auth',
     '--no-dashboard',
     '--node-monitor-grace-period',
     '--rebalance',

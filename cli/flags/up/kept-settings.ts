@@ -73,7 +73,7 @@ export function planStart(last: StartRecord, request: StartRequest): StartPlan {
 export function withoutContradicted(older: SettingFlags, newer: SettingFlags): SettingFlags {
   const isOwnNetwork = newer['--network-plugin']?.[0] === 'troupe';
   const isContradicted: Readonly<Record<string, boolean>> = {
-    '--authorization-config': '--authorization-mode' in newer,
+    '--authorization-mode': '--authorization-config' in newer,
     '--no-dashboard': '--dashboard-port' in newer,
     '--dashboard-port': '--no-dashboard' in newer,
     '--load-balancer': '--load-balancer-pool' in newer,

@@ -193,3 +193,45 @@ test.serial('status ends although the cluster is frozen', async (t) => {
   t.timeout(deadlineFor(15_000), 'status waits for the cluster');
   t.regex(await place.run('status').finally(() => process.kill(pid, 'SIGCONT')), /unreachable/);
 });
+
+const SIMULATED = ['--detach', '--runtime=simulated', '--api=127.0.0.1:0'];
+
+function writeServerConfig({ data }: Place, kind: string, content: object): string {
+  const file = path.join(data, `${kind}.json`);
+  writeFileSync(file, JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind, ...content }));
+  return file;
+}
+
+test.serial('--authorization-mode is refused until the kept --authorization-config is unset', async (t) => {
+  const place = new Place(t);
+  const file = writeServerConfig(place, 'AuthorizationConfiguration', {
+    authorizers: [{ type: 'RBAC', name: 'rbac' }],
+  });
+  await place.run('up', ...SIMULATED, '--authorization-config', file);
+  await place.run('down');
+  const message = /would replace the authorizers.*settings unset authorization-config/;
+  await t.throwsAsync(place.run('up', '--detach', '--authorization-mode', 'RBAC'), { message });
+  await t.throwsAsync(place.run('settings', 'set', '--authorization-mode', 'RBAC'), { message });
+  await place.run('settings', 'unset', 'authorization-config');
+  await place.run('up', '--detach', '--authorization-mode', 'RBAC');
+  t.like(place.flags, { '--authorization-mode': 'RBAC', '--authorization-config': undefined });
+});
+
+test.serial(
+  'paths that --authentication-config has closed stay closed without it, until they are reopened',
+  async (t) => {
+    const place = new Place(t);
+    const readAnonymously = async (where: string) =>
+      (await rawApi(path.join(place.data, 'admin.kubeconfig'))('GET', where, undefined, { anonymous: true })).status;
+    const anonymous = { enabled: true, conditions: [{ path: '/livez' }] };
+    const file = writeServerConfig(place, 'AuthenticationConfiguration', { anonymous });
+    await place.run('up', ...SIMULATED, '--authentication-config', file);
+    t.deepEqual([await readAnonymously('/livez'), await readAnonymously('/version')], [200, 401]);
+    await place.run('down');
+    rmSync(file);
+    t.regex(await place.run('up', '--detach'), /^Kept settings:.* --no-anonymous-auth/m);
+    t.is(await readAnonymously('/version'), 401);
+    await place.run('settings', 'unset', 'no-anonymous-auth');
+    t.is(await readAnonymously('/version'), 200);
+  },
+);

@@ -49,6 +49,7 @@ function accessSamples(places: SamplePlaces): Samples {
     '--authentication-token-webhook-config-file': webhook(places),
     '--authentication-token-webhook-version': 'v1',
     '--authorization-mode': 'RBAC',
+    '--no-anonymous-auth': 'true',
     '--dashboard-listen': `127.0.0.1:${places.ports[0]}`,
     '--dashboard-oidc-auth-params': 'prompt=consent',
     '--dashboard-oidc-client-id': 'dashboard',
