@@ -320,6 +320,9 @@ export interface SnapshotStore {
   /** Whether this process would encrypt an object of the type. Absent without encryption. */
   encrypts?(type: StoreType): boolean;
 
+  /** The storage format that the processes of a shared store use. An embedded store lacks this method. */
+  format?(): Promise<number>;
+
   /** The keys with which this process can decrypt. Absent without encryption. */
   decryptionKeys?(): readonly KeyIdentity[];
 

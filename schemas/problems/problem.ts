@@ -31,6 +31,7 @@ export const problemReasons = {
   UnknownMachine: ['UnknownMachine', 'critical'],
   UnknownVolumes: ['UnknownVolumes', 'warning'],
   LimitsNotEnforced: ['LimitsNotEnforced', 'warning'],
+  SecretsNotEncrypted: ['SecretsNotEncrypted', 'warning'],
   SecretsOnDisk: ['SecretsOnDisk', 'warning'],
   FaultInjected: ['FaultInjected', 'warning'],
   OOMKilled: ['KubeContainerOOMKilled', 'critical'],

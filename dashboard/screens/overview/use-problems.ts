@@ -27,6 +27,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   NeighborUnreachable: 'Neighbor unreachable',
   WaitsForMachine: 'Waits for a machine',
   LimitsNotEnforced: 'Limits not enforced',
+  SecretsNotEncrypted: 'Secrets not encrypted',
   SecretsOnDisk: 'Secrets on disk',
   FaultInjected: 'Fault injected',
   OOMKilled: 'Out of memory',

@@ -10,7 +10,9 @@ import type { Report } from './group-findings.js';
 import type { ProblemScope } from './problem-scope.js';
 
 export interface ContainmentSources extends Contained {
-  readonly records?: Pick<SnapshotStore, 'getRecord' | 'unreachableServers' | 'writeWarnings'> | undefined;
+  readonly records?:
+    | Pick<SnapshotStore, 'getRecord' | 'unreachableServers' | 'writeWarnings' | 'encrypts' | 'format'>
+    | undefined;
 }
 
 const REPORT_IT = 'This is a defect of Troupe: please report it with the stack that the process printed.';

@@ -20,6 +20,7 @@ import { findFailingOperators } from './operator-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
+import { StoreKeyReports } from './store-key-reports.js';
 import { StoreServerReports } from './store-server-reports.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
 import { type FindHostFailure, findUnreachableHosts } from './unreachable-hosts.js';
@@ -63,11 +64,13 @@ export class ProblemFinder {
   readonly #volumeReports: VolumeReports | undefined;
   readonly #unmigrated: UnmigratedObjects;
   readonly #storeServers: StoreServerReports;
+  readonly #storeKey: StoreKeyReports;
   #parsed = 0;
 
   constructor(private readonly deps: ProblemFinderDependencies) {
     this.#unmigrated = new UnmigratedObjects(deps.caches);
     this.#storeServers = new StoreServerReports(deps.records);
+    this.#storeKey = new StoreKeyReports(deps.records);
     this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
     this.#unknownVolumes = deps.bus && new UnknownVolumes(deps.bus, deps.clock);
     this.#volumeReports = deps.bus && new VolumeReports(deps.bus, deps.clock);
@@ -114,6 +117,7 @@ export class ProblemFinder {
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
     reports.push(...(await this.#findControlPlaneFaults(scope, nowMs)), ...this.#storeServers.findRejections(nowMs));
+    reports.push(...(await this.#storeKey.find(scope, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );

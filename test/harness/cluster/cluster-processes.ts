@@ -1,6 +1,6 @@
 /** Runs Troupe as separate processes: nats-server, redis-server, hosts, gateways and agents. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { deadlineFor, waitForOutput } from '../deadlines.js';
 import { findServer } from '../programs/debian-binary.js';
@@ -115,6 +115,8 @@ export interface ClusterOptions extends TroupeOptions {
   readonly nodeFlags?: readonly string[];
   /** Additional flags for the processes that use the store: hosts and gateways. */
   readonly storeFlags?: readonly string[];
+  /** Gives the first hosts and the gateway a store key, as `troupe permissions` does. */
+  readonly hasStoreKey?: boolean;
 }
 
 /** Returns the reason to skip a test if nats-server or redis-server is missing. */
@@ -168,12 +170,19 @@ export class ClusterProcesses {
   async #begin(options: ClusterOptions): Promise<void> {
     const { runtime = 'simulated', nodes = 1, hosts = 2, gatewayFlags = [], nodeFlags = [] } = options;
     if (runtime === 'simulated') removeAtExit(this.dataDirectory); // Real pods have mounts in it.
-    for (let i = 1; i <= hosts; i++) this.hosts.push(this.role('host', `host-${i}`, options.hostFlags));
+    const hostNames = Array.from({ length: hosts }, (_, i) => `host-${i + 1}`);
+    if (options.hasStoreKey) for (const name of [...hostNames, 'gateway']) this.#writeStoreKey(name);
+    for (const name of hostNames) this.hosts.push(this.role('host', name, options.hostFlags));
     this.gateway = this.role('gateway', 'gateway', ['--api', `127.0.0.1:${await freePort()}`, ...gatewayFlags]);
     this.nodes.push(
       this.role('node', 'node', ['--runtime', runtime, '--nodes', String(nodes), ...noUpstream, ...nodeFlags]),
     );
     await this.ready();
+  }
+
+  #writeStoreKey(name: string): void {
+    mkdirSync(path.join(this.dataDirectory, name), { recursive: true });
+    writeFileSync(path.join(this.dataDirectory, name, 'store.key'), Buffer.alloc(32, 7).toString('base64'));
   }
 
   /** Starts another process. Wait for it with `ready` or `prints`. */

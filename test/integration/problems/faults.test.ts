@@ -20,7 +20,7 @@ let context: FaultContext;
 
 test.before(async () => {
   if (why) return;
-  cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1 });
+  cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1, hasStoreKey: true });
   const spare = cluster.role('node', 'spare', ['--runtime', 'simulated', '--nodes', '1']);
   cluster.nodes.push(spare);
   await cluster.ready();

@@ -7,6 +7,7 @@ import { filesWith } from '../../harness/cluster/files-with.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 import { until } from '../../harness/deadlines.js';
+import { skipIf } from '../../harness/skip-if.js';
 
 const SECRETS = '/api/v1/namespaces/default/secrets';
 const MARKER = btoa('a value that no file may have');
@@ -35,6 +36,8 @@ async function restartWithKey(process: RoleProcess): Promise<void> {
   await create('deleted');
   await api('DELETE', `${SECRETS}/deleted`);
   t.notDeepEqual(filesWith(directory, MARKER), []);
+  const problems = async () => JSON.stringify((await api('GET', '/troupe/v1/problems')).body);
+  t.regex(await problems(), /SecretsNotEncrypted.*store\.key.*troupe upgrade finish/);
 
   const [host] = cluster.hosts as [RoleProcess];
   await restartWithKey(host);
@@ -46,6 +49,7 @@ async function restartWithKey(process: RoleProcess): Promise<void> {
   await restartWithKey(cluster.gateway);
   t.regex((await runTroupe(['upgrade', 'finish', '--store', url])).stdout, /Its Secrets are encrypted/);
   t.is((await create('after')).status, 201);
+  t.regex(await problems(), /^(?!.*SecretsNotEncrypted).*"problems"/);
   t.deepEqual(filesWith(directory, MARKER, 'PRIVATE KEY'), []);
   await cluster.restartGateway();
   t.deepEqual((await api('GET', `${SECRETS}/before`)).body, before);
@@ -55,4 +59,14 @@ async function restartWithKey(process: RoleProcess): Promise<void> {
   host.start();
   await host.prints(/^troupe: cannot decrypt the store, because \S+store\.key is missing/m);
   t.is(await host.ended(), 1);
+});
+
+skipIf(why)('a new store whose processes have the key is not reported as unencrypted', async (t) => {
+  const cluster = await ClusterProcesses.start({ hosts: 1, hasStoreKey: true });
+  t.teardown(() => cluster.stop());
+  const { body } = await until(
+    () => rawApi(cluster.kubeconfig)('GET', '/troupe/v1/problems'),
+    ({ status }) => status === 200,
+  );
+  t.notRegex(JSON.stringify(body.problems), /SecretsNotEncrypted/);
 });
