@@ -7,7 +7,8 @@ import { chmod, mkdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
-import { isInMemory, type SharedMemory } from './shared-memory.js';
+import { isInMemory } from '../../runtime/process/memory-file-systems.js';
+import type { SharedMemory } from './shared-memory.js';
 
 export interface MemoryOptions {
   /** Absent if the runtime sees all of the agent's mounts. A mount that fails then fails the pod's setup. */

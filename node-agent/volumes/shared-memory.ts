@@ -1,17 +1,14 @@
 /** A cluster's private directory in the machine's shared memory, for an agent that cannot mount a tmpfs. */
-import { lstatSync, mkdirSync, statfsSync } from 'node:fs';
+import { lstatSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { isInMemory } from '../../runtime/process/memory-file-systems.js';
+import { tryReadDirectory } from '../../runtime/process/try-read.js';
 
 const PARENT = '/dev/shm';
-const TMPFS_MAGIC = 0x01021994;
 
-/** Whether the path exists, and is on a tmpfs. */
-export function isInMemory(path: string): boolean {
-  try {
-    return statfsSync(path).type === TMPFS_MAGIC;
-  } catch {
-    return false;
-  }
+function isPrivate(directory: string): boolean {
+  const found = lstatSync(directory, { throwIfNoEntry: false });
+  return found !== undefined && found.isDirectory() && found.uid === process.geteuid?.() && (found.mode & 0o077) === 0;
 }
 
 export class SharedMemory {
@@ -23,19 +20,24 @@ export class SharedMemory {
 
   /** Returns the directory if it exists. Anyone can create it there, so one that is not private does not count. */
   find(): string | undefined {
-    const found = lstatSync(this.#path, { throwIfNoEntry: false });
-    const isPrivate = found?.isDirectory() && found.uid === process.geteuid?.() && (found.mode & 0o077) === 0;
-    return isPrivate ? this.#path : undefined;
+    if (isPrivate(this.#path)) return this.#path;
+    const entries = tryReadDirectory(PARENT).map((name) => join(PARENT, name));
+    return entries.toSorted().find((entry) => entry.startsWith(`${this.#path}.`) && isPrivate(entry));
   }
 
   /** Creates the directory if it is missing. Returns undefined if the machine has no usable shared memory. */
   open(): string | undefined {
-    if (!isInMemory(PARENT)) return undefined;
+    return isInMemory(PARENT) ? (this.find() ?? this.#create()) : undefined;
+  }
+
+  /** If another user has taken the usual name, the directory gets one that nobody can predict. */
+  #create(): string | undefined {
     try {
       mkdirSync(this.#path, { mode: 0o700 });
-    } catch {
-      // It exists already, or `find` reports that it does not.
+      return this.#path;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') return undefined;
+      return this.find() ?? mkdtempSync(`${this.#path}.`);
     }
-    return this.find();
   }
 }

@@ -2,11 +2,10 @@
 import { closeSync, fchmodSync, mkdtempSync, openSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
-const SHARED_MEMORY = '/dev/shm';
+import { listMemoryFileSystems } from './memory-file-systems.js';
 
 /**
- * On Linux, the file has no name and vanishes with this process. A system without a writable /dev/shm gets a private
+ * On Linux, the file has no name and vanishes with this process. Other systems have no tmpfs, and get a private
  * temporary file instead.
  */
 export class MemoryFile {
@@ -46,9 +45,8 @@ export class MemoryFile {
 }
 
 function createDirectory(): string {
-  try {
-    return mkdtempSync(join(SHARED_MEMORY, 'troupe-'));
-  } catch {
-    return mkdtempSync(join(tmpdir(), 'troupe-'));
-  }
+  const [parent] = process.platform === 'linux' ? listMemoryFileSystems() : [tmpdir()];
+  if (parent === undefined)
+    throw new Error('failed to keep a secret in memory, because no tmpfs is writable: mount one at /dev/shm');
+  return mkdtempSync(join(parent, 'troupe-'));
 }

@@ -61,7 +61,7 @@ export function openIngressProxy(
       clock,
       logger,
       directory,
-      sharedMemory: new SharedMemory(clusterId),
+      ...(process.platform === 'linux' && { sharedMemory: new SharedMemory(clusterId) }),
       ...proxyAddressesOf(deps),
       ports: http && https ? { 80: http, 443: https } : undefined,
       reserved: reservedPortsOf(deps),

@@ -6,9 +6,7 @@ import { POLICY_PATH, withOwnClient } from '../../../features/backups/cluster/st
 import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { scanDirectory } from '../../../features/manifests/scan-directory.js';
 import { backup } from '../../../fleet/backup/backup.js';
-import { createMemoryDirectory } from '../../../fleet/backup/memory-directory.js';
-import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
-import { ensureDirectory } from '../../../runtime/process/make-directory.js';
+import { fillMemoryDirectory } from '../../../fleet/backup/memory-directory.js';
 import type { BackupPolicy } from '../../../schemas/backups/backup-policy.js';
 import { features } from '../../../server/features.js';
 import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
@@ -17,33 +15,17 @@ import { exportNamespaces } from '../../../features/backups/client/cluster/expor
 import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
 import { copyCluster } from './save-file.js';
 
-/** As Node.js, LMDB and redis-cli report it. */
-const NO_SPACE = /no space left/i;
-
 /** Prints the directory, and removes it when the input closes. */
 export async function exportCluster(options: OwnClusterOptions): Promise<void> {
   const cluster = requireOwnCluster(options);
-  const scratch = statePath(cluster, 'scratch');
   process.umask(0o077);
-  rmSync(scratch, { recursive: true, force: true }); // After a power cut.
+  rmSync(statePath(cluster, 'scratch'), { recursive: true, force: true }); // Release 0.3.0 left it after a power cut.
   process.stdin.resume().once('end', () => process.exit(0));
   try {
-    stdout.line((await exportToMemory(cluster)) ?? (await exportToDisk(cluster, scratch)));
+    const parent = await fillMemoryDirectory(await readLastSize(cluster), (memory) => writeFiles(cluster, memory));
+    stdout.line(path.join(parent, LAYOUT.root));
   } catch (error) {
     process.stdin.destroy();
-    throw error;
-  }
-}
-
-/** Undefined if the files do not fit, which must not cost the cluster its backup. */
-async function exportToMemory(cluster: LocalCluster): Promise<string | undefined> {
-  const parent = createMemoryDirectory(await readLastSize(cluster));
-  if (parent === undefined) return undefined;
-  try {
-    return await writeFiles(cluster, parent);
-  } catch (error) {
-    rmSync(parent, { recursive: true });
-    if (NO_SPACE.test((error as Error).message)) return undefined;
     throw error;
   }
 }
@@ -55,20 +37,13 @@ async function readLastSize(cluster: LocalCluster): Promise<number> {
   return policy?.status?.snapshots?.at(-1)?.bytes ?? 0;
 }
 
-function exportToDisk(cluster: LocalCluster, scratch: string): Promise<string> {
-  ensureDirectory(scratch, 0o700);
-  return writeFiles(cluster, createPrivateDirectory(path.join(scratch, 'export')));
-}
-
-/** Returns the directory of the files. */
-async function writeFiles(cluster: LocalCluster, parent: string): Promise<string> {
+async function writeFiles(cluster: LocalCluster, parent: string): Promise<void> {
   const directory = path.join(parent, LAYOUT.root);
   mkdirSync(path.join(directory, LAYOUT.namespaces), { recursive: true });
   await backup(path.join(directory, LAYOUT.backup), copyCluster(cluster), () => {});
   await copyManifests(path.join(cluster.data, MANIFESTS_DIRECTORY), path.join(directory, MANIFESTS_DIRECTORY));
   const index = await withOwnClient(cluster, (client) => exportNamespaces(client, directory, features));
   writeFileSync(path.join(directory, LAYOUT.index), JSON.stringify(index));
-  return directory;
 }
 
 /** Copies the files that are applied, and follows links, whose targets a new machine lacks. */

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { ResticError } from '../../../features/backups/restic/restic-error.js';
 import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { verifyBackup } from '../../../fleet/backup/backup-file.js';
-import { createMemoryDirectory } from '../../../fleet/backup/memory-directory.js';
+import { fillMemoryDirectory } from '../../../fleet/backup/memory-directory.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/claim-backup.js';
 import { type InventoryItem, isAtRisk, labelOf, takeInventory } from '../../../schemas/backups/inventory.js';
@@ -37,7 +37,7 @@ export async function verify(options: VerifyOptions): Promise<void> {
     stderr.line(
       `Verifying the backup from ${snapshot.time} in ${scratch}. Ctrl-C stops this and removes the directory.`,
     );
-    const { claims, items } = await verifyCluster(snapshot, directory, target.id, options.namespace);
+    const { claims, items } = await verifyCluster(snapshot, target.id, options.namespace);
     await target.cluster.check({ readsData: true });
     stdout.line("ok      the cluster's objects and keys");
     const failed: string[] = [];
@@ -70,21 +70,14 @@ interface Contents {
   readonly items: readonly InventoryItem[];
 }
 
-/** Uses `directory` only if the snapshot does not fit into memory. */
-async function verifyCluster(
-  snapshot: ClusterSnapshot,
-  directory: string,
-  targetId: string,
-  only: string | undefined,
-): Promise<Contents> {
-  const memory = createMemoryDirectory(snapshot.listed.bytes);
-  const files = memory === undefined ? directory : path.join(memory, 'restored');
+async function verifyCluster(snapshot: ClusterSnapshot, targetId: string, only: string | undefined): Promise<Contents> {
+  const filesIn = (parent: string): string => path.join(parent, 'restored');
+  const memory = await fillMemoryDirectory(snapshot.listed.bytes, (parent) => snapshot.download(filesIn(parent)));
   try {
-    await snapshot.download(files);
-    await verifyBackup(path.join(files, LAYOUT.backup));
-    return readContents(files, targetId, only);
+    await verifyBackup(path.join(filesIn(memory), LAYOUT.backup));
+    return readContents(filesIn(memory), targetId, only);
   } finally {
-    if (memory !== undefined) remove(memory);
+    remove(memory);
   }
 }
 

@@ -1,6 +1,5 @@
 /** `troupe restore --recovery-file`: restores objects, keys, manifests and volumes. It only reads from the target. */
 import { cpSync, existsSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { resolveDataDirectory } from '../../../client/project-data.js';
 import { prepareDefaultDirectory } from '../../cluster/default-directory.js';
@@ -14,8 +13,7 @@ import {
 import { requirePolicy, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
 import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
-import { createMemoryDirectory } from '../../../fleet/backup/memory-directory.js';
-import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
+import { fillMemoryDirectory } from '../../../fleet/backup/memory-directory.js';
 import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { isJournalOf } from '../../../migrations/readers/features/backups/client/recovery/journal-snapshot.js';
@@ -134,11 +132,11 @@ async function restoreObjects(
   id: string,
   options: RecoverOptions,
 ): Promise<LocalCluster> {
-  const scratch =
-    createMemoryDirectory(snapshot.listed.bytes) ?? createPrivateDirectory(path.join(tmpdir(), 'troupe-restore'));
+  const scratch = await progress.step(`Downloading the backup of ${snapshot.time}`, () =>
+    fillMemoryDirectory(snapshot.listed.bytes, (parent) => snapshot.download(path.join(parent, LAYOUT.root))),
+  );
   const inScratch = (name: string) => path.join(scratch, LAYOUT.root, name);
   try {
-    await progress.step(`Downloading the backup of ${snapshot.time}`, () => snapshot.download(inScratch('')));
     if (!existsSync(inScratch(LAYOUT.backup)))
       throw new Error(`the backup of ${snapshot.time} is incomplete: choose an earlier one with --at`);
     const { metadata } = await verifyBackup<AnyMetadata>(inScratch(LAYOUT.backup));

@@ -27,17 +27,17 @@ export const linkTargetsIn = (directory: string): string[] =>
 export class LinkedFiles {
   constructor(private readonly sharedMemory: SharedMemory) {}
 
-  /** Returns false, and writes nothing, if the machine has no shared memory. */
-  write(link: string, text: string): boolean {
+  /** Throws, and writes nothing, if the machine has no shared memory. */
+  write(link: string, text: string): void {
     const root = this.sharedMemory.open();
-    if (root === undefined) return false;
+    if (root === undefined)
+      throw new Error("failed to keep the ingress proxy's keys in memory: mount a writable tmpfs at /dev/shm");
     mkdirSync(path.join(root, DIRECTORY), { recursive: true, mode: 0o700 });
     // Named after its content, so that staging a file never changes an active one.
     const target = path.join(root, DIRECTORY, hash('sha256', text));
     writeFileSync(`${target}.new`, text, { mode: 0o600 });
     renameSync(`${target}.new`, target);
     symlinkSync(target, link);
-    return true;
   }
 
   /** Deletes the files to which none of the directories has a link. */

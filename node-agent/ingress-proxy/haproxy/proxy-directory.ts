@@ -9,7 +9,8 @@ import path from 'node:path';
 import { LinkedFiles } from './linked-files.js';
 import { CONFIG_FILE } from './proxy-files.js';
 import { PIPE_FILE } from '../requests/request-pipe.js';
-import { isInMemory, type SharedMemory } from '../../volumes/shared-memory.js';
+import { isInMemory } from '../../../runtime/process/memory-file-systems.js';
+import type { SharedMemory } from '../../volumes/shared-memory.js';
 
 /** Holds the fingerprint of the files that the running HAProxy has applied. */
 const APPLIED_FILE = 'applied';
@@ -50,10 +51,15 @@ export class ProxyDirectory {
       const [active, staged] = [path.join(this.path, file), path.join(this.next, file)];
       const isPresent = this.#texts.get(file) === text && present.has(file) && (!this.#linked || existsSync(active));
       if (isPresent && isWhole) linkSync(active, staged);
-      if (!isPresent && !this.#linked?.write(staged, text)) writeFileSync(staged, text, { mode: 0o600 });
+      if (!isPresent) this.#write(staged, text);
     }
     this.#nextTexts = texts;
     this.#linked?.removeUnlinked([this.path, this.next]);
+  }
+
+  #write(file: string, text: string): void {
+    if (this.#linked) this.#linked.write(file, text);
+    else writeFileSync(file, text, { mode: 0o600 });
   }
 
   /** Replaces the active files with the staged ones, each atomically and the configuration last. */

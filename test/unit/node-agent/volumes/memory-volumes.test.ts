@@ -1,6 +1,6 @@
 /** The volumes of Secrets and tokens are in memory, and the keys of pod certificates are encrypted. */
 import { randomUUID } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { NodeKey } from '../../../../node-agent/offline/node-key.js';
@@ -8,7 +8,8 @@ import { performRootTask, type RootWork } from '../../../../node-agent/root-work
 import { DiskVolumes, type DiskVolumesOptions } from '../../../../node-agent/volumes/disk-volumes.js';
 import { mountsBelow } from '../../../../node-agent/volumes/mounts.js';
 import type { VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
-import { isInMemory, SharedMemory } from '../../../../node-agent/volumes/shared-memory.js';
+import { isInMemory } from '../../../../runtime/process/memory-file-systems.js';
+import { SharedMemory } from '../../../../node-agent/volumes/shared-memory.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { Pod, Secret } from '../../../../schemas/meta/object.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
@@ -155,14 +156,25 @@ onLinux(
   },
 );
 
-onLinux('a directory in shared memory that others can enter is not used, which is reported', async (t) => {
+onLinux('a directory in shared memory that others can enter is replaced by a private one', async (t) => {
   const { agent, seeing, sources, clusterId } = aNode(t);
   const planted = `/dev/shm/troupe-${clusterId}`;
   mkdirSync(planted);
   chmodSync(planted, 0o777);
   const disk = agent({ asRoot: withoutMounts, memory: seeing(() => true) });
   const paths = await disk.prepare(pod, sources, true);
+  const own = new SharedMemory(clusterId).find()!;
+  t.teardown(() => rmSync(own, { recursive: true }));
   t.deepEqual(readdirSync(planted), []);
+  t.is(read(paths, 'secret', 'password'), 'MARKER-1');
+  t.true(paths.get('secret')!.startsWith(`${planted}.`));
+  t.is(disk.secretsOnDisk, undefined);
+});
+
+onLinux('a runtime that sees no directory in memory gets one on the disk, which is reported', async (t) => {
+  const { agent, seeing, sources } = aNode(t);
+  const disk = agent({ asRoot: withoutMounts, memory: seeing(() => false) });
+  const paths = await disk.prepare(pod, sources, true);
   t.is(read(paths, 'secret', 'password'), 'MARKER-1');
   t.deepEqual(disk.secretsOnDisk, { pods: ['default/web'], lacksMemory: true });
 });
