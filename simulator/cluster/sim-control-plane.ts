@@ -35,6 +35,8 @@ export interface ControlPlaneDependencies {
   readonly life: SimProcess;
   readonly bus: SimBus;
   readonly store: SnapshotStore;
+  /** Adds a layer, such as encryption, that lives and dies with the process. */
+  readonly wrapStore?: ((store: SnapshotStore, life: SimProcess) => Promise<SnapshotStore>) | undefined;
   readonly connectEngine?: ConnectEngine | undefined;
   readonly openHelmSession?: ((delegation: Delegation, parent: SimProcess) => HelmSession) | undefined;
   /** Loads what is set aside, and starts a model of the watchdog. */
@@ -72,7 +74,8 @@ export class SimControlPlane {
     const { life, bus, authorization, postToWebhook, wrapController } = this.parts;
     const { clock, turn, world } = life;
     const random = world.random(`${life.name} chance`);
-    const store = life.scoped(this.#dyingStore(), ['readWithNeighbours']);
+    const raw = life.scoped(this.#dyingStore(), ['readWithNeighbours']);
+    const store = this.parts.wrapStore ? await this.parts.wrapStore(raw, life) : raw;
     this.store = store;
     const logger = loggerOf(life);
     const { openHelmSession } = this.parts;

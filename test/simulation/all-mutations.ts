@@ -25,6 +25,7 @@ import { cloneMutations } from './clones/clone-mutations.js';
 import { outdatedMutations } from './outdated/outdated-mutations.js';
 import { agentMutations } from './agents/agent-mutations.js';
 import { agingMutations } from './aging/aging-mutations.js';
+import { encryptionMutations } from './encryption/encryption-mutations.js';
 import { migrationMutations } from './migrations/migration-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 import { type TestedMutation, testedMutations } from './tested-mutations.js';
@@ -64,6 +65,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...agentMutations.map((mutation) => ({ ...mutation, by: 'agents' as const })),
   ...replacementMutations.map((mutation) => ({ ...mutation, by: 'replacement' as const })),
   ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
+  ...encryptionMutations.map((mutation) => ({ ...mutation, by: 'encryption' as const })),
   ...migrationMutations.map((mutation) => ({ ...mutation, by: 'migrations' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
   ...testedMutations.map((mutation) => ({ ...mutation, by: 'test' as const })),

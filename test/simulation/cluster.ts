@@ -1,6 +1,7 @@
 /** A simulated cluster: a disk, a control-plane process that can crash and restart, and nodes with their agents. */
 import type { Bus } from '../../bus/bus.js';
 import { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
+import type { LogEntry } from '../../runtime/snapshots/snapshot-store.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { Auditor } from './auditor.js';
@@ -45,6 +46,9 @@ export class Cluster {
   openHelmSession: ControlPlaneDependencies['openHelmSession'];
   startContainment: ControlPlaneDependencies['startContainment'];
   fastReplacement: ControlPlaneDependencies['fastReplacement'];
+  wrapStore: ControlPlaneDependencies['wrapStore'];
+  /** Undoes `wrapStore` for the auditor. It sees each entry as the disk has it. */
+  unwrapEntry: (type: string, entry: LogEntry) => LogEntry = (_, entry) => entry;
   /** Called when a control-plane process begins to serve. */
   onServing: ((process: SimControlPlane) => void) | undefined;
   readonly #bus: SimBus;
@@ -66,7 +70,11 @@ export class Cluster {
     this.#operator = world.life('operator');
     this.#random = world.random('operator');
     const { clock, turn } = world.life('disk');
-    const onDurable: Auditor['durable'] = (type, entries) => this.auditor.durable(type, entries);
+    const onDurable: Auditor['durable'] = (type, entries) =>
+      this.auditor.durable(
+        type,
+        entries.map((entry) => this.unwrapEntry(type, entry)),
+      );
     this.#store = new RereadableStore({ clock, turn, incarnation: 'disk', faults: this.faults, onDurable });
     world.beforeStep = (life) => {
       if (life === this.#current?.life) this.#diesAt('step');
@@ -99,6 +107,7 @@ export class Cluster {
       store: this.#store,
       diesAt,
       wrapController: (controller, caches) => judged(controller, caches, this.world),
+      wrapStore: this.wrapStore,
       connectEngine: this.connectEngine,
       openHelmSession: this.openHelmSession,
       startContainment: this.startContainment,

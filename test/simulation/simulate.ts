@@ -31,6 +31,7 @@ interface Options {
   readonly agents?: true;
   readonly replacement?: true;
   readonly aging?: true;
+  readonly encryption?: true;
   readonly migrations?: true;
   readonly stalls?: true;
   readonly helm?: true;
@@ -67,6 +68,7 @@ const values = new Command('npm run simulate --')
   .option('--agents', 'Simulate node agents that are killed as actors during rollouts')
   .option('--replacement', "Simulate the replacement of a failed node's pods, and their return")
   .option('--aging', 'Simulate 400 days of expiry and renewal')
+  .option('--encryption', 'Simulate writes of Secrets to an encrypted store by processes that crash')
   .option('--migrations', 'Simulate an upgrade by processes that crash')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
@@ -120,6 +122,7 @@ const kind: SimulationKind =
       'agents',
       'replacement',
       'aging',
+      'encryption',
       'migrations',
       'stalls',
       'devices',

@@ -16,6 +16,7 @@ import { runOutdatedSimulation } from './outdated/run-outdated-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
 import { runAgentSimulation } from './agents/run-agent-simulation.js';
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
+import { runEncryptionSimulation } from './encryption/run-encryption-simulation.js';
 import { runMigrationSimulation } from './migrations/run-migration-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
@@ -58,6 +59,7 @@ export interface SeedReport {
  * - `agents`: a single-process cluster whose node agents are killed as actors during rollouts.
  * - `replacement`: a single-process cluster with a node that fails, and scripted findings of its neighbors.
  * - `aging`: a single-process cluster whose clock jumps through 400 days.
+ * - `encryption`: a single-process cluster with a store key, which crashes while Secrets are written.
  * - `migrations`: a single-process cluster that is upgraded by processes that crash.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
@@ -84,6 +86,7 @@ export type SimulationKind =
   | 'agents'
   | 'replacement'
   | 'aging'
+  | 'encryption'
   | 'migrations'
   | 'stalls';
 
@@ -110,6 +113,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   agents: runAgentSimulation,
   replacement: runReplacementSimulation,
   aging: runAgingSimulation,
+  encryption: runEncryptionSimulation,
   migrations: runMigrationSimulation,
   stalls: runStallSimulation,
 };
