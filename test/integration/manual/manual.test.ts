@@ -173,6 +173,20 @@ unless(whyNoKubectl, onIsolatedMachine)(
   },
 );
 
+unless(whyNoKubectl, test.serial)("the CI job's account creates ordinary pods, but no privileged one", async (t) => {
+  const create = 'kubectl --kubeconfig ci.kubeconfig run --image app:1 --dry-run=server';
+  const script = [
+    'troupe up --detach --runtime simulated --api 127.0.0.1:0',
+    'export KUBECONFIG=$PWD/.troupe/admin.kubeconfig',
+    scriptOf('security/access.md', 'Grant access'),
+    `${create} ordinary`,
+    `${create} privileged --privileged || true`,
+  ];
+  const output = await run(t, script.join('\n'));
+  t.regex(output, /^pod\/ordinary created/m);
+  t.regex(output, /"privileged" is forbidden: violates PodSecurity "baseline/);
+});
+
 test.serial('flags override the configuration file', async (t) => {
   const output = await run(t, scriptOf('install/single-node.md', 'Configuration file'));
   t.is(output.match(/^\S+ +(Not)?Ready /gm)?.length, 5);
