@@ -2,7 +2,7 @@
  * A project's `.troupe` is a symbolic link into the user's state directory, so that tools which copy or clean the
  * project touch no keys and no data. Each cluster has a home there, with its data directory and a record of its project.
  */
-import { lstatSync, readlinkSync, rmdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { lstatSync, readlinkSync, realpathSync, rmdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
@@ -12,10 +12,14 @@ import { LinkRecord } from './link-record.js';
 /** The name of the link in a project, and of the data directory in a home. */
 export const DATA_DIRECTORY = '.troupe';
 const HOME_RECORD_FILE = 'project.json';
+/** Each start rewrites the settings' paths, so only a few moves between two starts matter. */
+const FORMER_PROJECTS_MAX = 8;
 
 export interface HomeRecord {
-  /** The directory that had the link at the last start. */
+  /** The directory that had the link when a command last followed it. */
   readonly project: string;
+  /** Where that directory was before it was moved, the latest first. */
+  readonly formerProjects?: readonly string[] | undefined;
   /** Tells that directory from a later one with the same path, such as a new clone. */
   readonly identity?: string | undefined;
   /** The data directory's path before it was moved out of its project. */
@@ -53,15 +57,35 @@ export const linkIn = (project: string): string => path.join(project, DATA_DIREC
 /** Undefined unless `data` is the data directory of a home that this user can read. */
 export function readProjectData(data: string): ProjectData | undefined {
   if (path.basename(data) !== DATA_DIRECTORY) return undefined;
-  const { project, identity, movedFrom, copyOf } = tryReadJson<Partial<HomeRecord> | null>(recordFileOf(data)) ?? {};
+  const { project, formerProjects, identity, movedFrom, copyOf } =
+    tryReadJson<Partial<HomeRecord> | null>(recordFileOf(data)) ?? {};
   // A project may have a file of the same name.
   const isHome = typeof project === 'string' && path.basename(path.dirname(path.dirname(data))) === 'troupe';
-  return isHome ? { data, project, identity, movedFrom, copyOf } : undefined;
+  return isHome ? { data, project, formerProjects, identity, movedFrom, copyOf } : undefined;
 }
 
-export function writeProjectData({ data, project, movedFrom, copyOf }: ProjectData): void {
-  const record: HomeRecord = { project, identity: identityOf(project), movedFrom, copyOf };
+export function writeProjectData({ data, project, formerProjects, movedFrom, copyOf }: ProjectData): void {
+  const record: HomeRecord = { project, formerProjects, identity: identityOf(project), movedFrom, copyOf };
   writeFileAtomicSync(recordFileOf(data), `${JSON.stringify(record)}\n`, 0o600);
+}
+
+export function withProject(home: ProjectData, project: string): ProjectData {
+  if (home.project === project) return home;
+  const formerProjects = [home.project, ...(home.formerProjects ?? [])].filter((former) => former !== project);
+  return { ...home, project, formerProjects: formerProjects.slice(0, FORMER_PROJECTS_MAX) };
+}
+
+/** Records the new place of a project that was renamed, so that its cluster is not taken for an abandoned one. */
+function noteMove(home: ProjectData, linkedFrom: string): void {
+  try {
+    const project = realpathSync(linkedFrom);
+    const isRenamed = project !== home.project && identityOf(project) === home.identity && !isProjectInPlace(home);
+    // A record that root has replaced would lock its owner out.
+    const isOwner = statSync(recordFileOf(home.data)).uid === process.geteuid?.();
+    if (isRenamed && isOwner) writeProjectData(withProject(home, project));
+  } catch {
+    // The state directory may be full or read-only. The next start records the move, or fails.
+  }
 }
 
 /** It has no device number, which can change at a boot. */
@@ -124,13 +148,18 @@ export function resolveDataDirectory(directory: string): string {
   if (path.basename(link) !== DATA_DIRECTORY) return link;
   const project = path.dirname(link);
   const unlinked = lacksLink(project) ? findLostTarget(project) : undefined;
-  if (unlinked === undefined) return followProjectLink(link)?.data ?? link;
+  if (unlinked !== undefined) restoreLink(unlinked, link);
+  const home = unlinked === undefined ? followProjectLink(link) : readProjectData(unlinked);
+  if (home && home.project !== project) noteMove(home, project);
+  return home?.data ?? link;
+}
+
+function restoreLink(target: string, link: string): void {
   try {
-    symlinkSync(unlinked, link);
+    symlinkSync(target, link);
   } catch {
     // Another command was faster, or the project is read-only. The cluster is usable either way.
   }
-  return readProjectData(unlinked)?.data ?? link;
 }
 
 const findLostTarget = (project: string): string | undefined =>

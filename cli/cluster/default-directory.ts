@@ -11,10 +11,12 @@ import {
   isLinked,
   linkIn,
   linkRecordOf,
+  listProjectData,
   type ProjectData,
   readProjectData,
   stateDirectory,
   targetOfLink,
+  withProject,
   writeProjectData,
 } from '../../client/project-data.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -106,6 +108,15 @@ export function linkProject(home: ProjectData): void {
   linkRecordOf(home.project).save(home.data);
 }
 
+/** A project that was deleted and cloned again is a new one, whose user may still expect the old cluster. */
+function mentionPredecessor(project: string): void {
+  const earlier = listProjectData().find((home) => home.project === project && existsSync(home.data));
+  if (!earlier) return;
+  stderr.line(
+    `This creates a new cluster. That of an earlier ${project} is in ${earlier.data}: to use it instead, link that directory here as .troupe.`,
+  );
+}
+
 /**
  * Returns the default data directory, which may not exist yet. If it still does not when the process exits, its link
  * and home are removed again. Throws one line if the directory cannot be used.
@@ -116,7 +127,7 @@ export async function prepareDefaultDirectory(): Promise<string> {
   const known = readProjectData(found);
   if (known) {
     const hasMoved = known.project !== project || known.identity !== identityOf(project);
-    if (hasMoved || known.copyOf !== undefined) writeProjectData({ ...known, project, copyOf: undefined });
+    if (hasMoved || known.copyOf !== undefined) writeProjectData({ ...withProject(known, project), copyOf: undefined });
     linkRecordOf(project).save(found); // The repository may be newer than the cluster.
     if (existsSync(found)) await removeLeftover({ ...known, project });
     return found;
@@ -125,6 +136,7 @@ export async function prepareDefaultDirectory(): Promise<string> {
   if (targetOfLink(found) !== undefined)
     throw new Error(`${found} is a link to another user's directory: run as that user, for example with sudo`);
   if (!hasLastingState(project)) return found;
+  mentionPredecessor(project);
   const home = createHome({ project });
   process.once('exit', () => forgetIfDeleted(home.data));
   linkProject(home);

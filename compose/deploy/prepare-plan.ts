@@ -15,6 +15,7 @@ import { StackError } from './stack-error.js';
 import { belongsTo, idOf, isWorkload, serviceOf } from './stack-objects.js';
 import { doubtAbout, findInheritances } from './inherited-access.js';
 import { originRecordsOf } from './service-origin.js';
+import { localProjectRecordOf } from './local-project.js';
 import { stampWorkloads, withRecords } from './stamp-workloads.js';
 import type { Survey } from './survey.js';
 import { claimData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
@@ -108,7 +109,7 @@ function findSupportFor({ api, survey, convert }: PlanInput, images: ImageVolume
 /** A service whose data cannot be moved gets no claims, and must stay as it is. */
 async function planWithVolumes(
   { api, loaded, options, survey, recreated, convert }: PlanInput,
-  { own, images }: Surroundings,
+  { own, images, localNode }: Surroundings,
   unclaimed: readonly UnclaimedData[],
   findSupport: () => Promise<ClaimSupport>,
 ): Promise<Plan> {
@@ -130,7 +131,11 @@ async function planWithVolumes(
     startFirstIfStateless(one, images.of(one.workload) ?? images.of(live.get(idOf(one.workload)) ?? one.workload)),
   );
   const services = stampWorkloads(ordered, live, recreated, new Date().toISOString()).map((service) =>
-    withRecords(service, { ...originRecordsOf(loaded), ...images.recordOf(service.workload) }),
+    withRecords(service, {
+      ...originRecordsOf(loaded),
+      ...localProjectRecordOf(service.workload, loaded.directory, localNode),
+      ...images.recordOf(service.workload),
+    }),
   );
   const whole = await planDeployment(api, loaded, { ...conversion, services }, survey, options.removeOrphans);
   const plan = options.narrow?.(whole) ?? whole;

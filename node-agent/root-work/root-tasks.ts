@@ -28,7 +28,7 @@ export type RootTask =
     }
   /** Mounts an NFS export, unless it is already mounted. */
   | { readonly kind: 'nfs'; readonly source: string; readonly options: readonly string[]; readonly path: string }
-  | { readonly kind: 'host-path'; readonly hostPath: HostPath }
+  | { readonly kind: 'host-path'; readonly hostPath: HostPath; readonly project?: string | undefined }
   /** Bind-mounts a volume's subPath at `target`. */
   | { readonly kind: 'sub-path'; readonly volume: string; readonly subPath: string; readonly target: string }
   /** Copies an image's files into an empty volume. */
@@ -61,7 +61,7 @@ export async function performRootTask(task: RootTask): Promise<void> {
     case 'nfs':
       return mountNfs(task);
     case 'host-path':
-      return prepareHostPath(task.hostPath);
+      return prepareHostPath(task.hostPath, task.project);
     case 'sub-path':
       return bindSubPath(task);
     case 'fill':

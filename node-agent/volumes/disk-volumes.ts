@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { localProjectOf } from '../../schemas/stacks/pod-settings.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { StartAsRoot } from '../../runtime/process/root-process.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
@@ -272,7 +273,7 @@ export class DiskVolumes implements PodVolumes {
     if (hostPath) {
       await this.#assertNotHeld(pod, hostPath.path);
       await this.options.plugins?.onHostPathMount(hostPath.path);
-      await this.asRoot({ kind: 'host-path', hostPath });
+      await this.asRoot({ kind: 'host-path', hostPath, project: localProjectOf(pod, hostPath.path) });
       return hostPath.path;
     }
     const path = this.pods.volume(pod.metadata.uid, volume.name);

@@ -43,12 +43,17 @@ async function found(path: string): Promise<Stats | undefined> {
 
 /**
  * Verifies that the path matches its `type`. A missing path is created for the `…OrCreate` types, and also for the
- * empty type, because a mount needs a source.
+ * empty type, because a mount needs a source. It is not created if `project`, the directory of the Compose project that
+ * it belongs to, is gone too: a database would start empty, while its data is wherever the project has moved.
  */
-export async function prepareHostPath({ path, type = '' }: HostPath): Promise<void> {
+export async function prepareHostPath({ path, type = '' }: HostPath, project?: string): Promise<void> {
   const present = await found(path);
   const check = CHECKS[type];
   if (!present) {
+    if (project !== undefined && !(await found(project)))
+      throw new VolumeError(
+        `the project ${project}, which has the bind mount ${path}, is gone: move it back, or deploy the stack from its new place with --project-name`,
+      );
     if (type === '' || type === 'DirectoryOrCreate') return makeDirectory(path);
     if (type === 'FileOrCreate') return makeFile(path);
     throw new VolumeError(`hostPath type check failed: ${path} is not ${check?.noun ?? type}`);

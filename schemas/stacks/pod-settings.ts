@@ -10,7 +10,9 @@ export const RUN_ONCE = 'stack.troupe.dev/run-once';
 export const TMPFS_FLAGS = 'stack.troupe.dev/tmpfs-flags';
 /** The platform for which the service's image is pulled and run, such as `linux/amd64` or `linux/arm/v6`. */
 export const PLATFORM = 'stack.troupe.dev/platform';
-export const POD_SETTINGS = [RUN_ONCE, TMPFS_FLAGS, PLATFORM];
+/** The project's directory, if it is on the service's node and has the source of one of its bind mounts. */
+export const LOCAL_PROJECT = 'stack.troupe.dev/local-project';
+export const POD_SETTINGS = [RUN_ONCE, TMPFS_FLAGS, PLATFORM, LOCAL_PROJECT];
 
 /** On a ReplicaSet: its generation, followed by the UIDs of the pods that have completed since. */
 export const COMPLETED_PODS = 'stack.troupe.dev/completed-pods';
@@ -39,6 +41,12 @@ export function platformOf({ metadata, spec }: Pod, { name, image }: Container):
   const platform = metadata.annotations?.[PLATFORM];
   // The image of the pod's next version is pulled without a container's name.
   return platform && (name === '' || image === spec.containers[0]!.image) ? platform : undefined;
+}
+
+/** Undefined unless the host path is within the project. */
+export function localProjectOf({ metadata }: Annotated, hostPath: string): string | undefined {
+  const project = metadata.annotations?.[LOCAL_PROJECT];
+  return project && `${hostPath}/`.startsWith(`${project}/`) ? project : undefined;
 }
 
 export function tmpfsFlagsOf({ metadata }: Annotated, volume: string): string[] {

@@ -106,6 +106,33 @@ test.serial('a moved project keeps its cluster, and neither a copy nor a success
   t.deepEqual(homes(), []);
 });
 
+test.serial('kept files follow a moved project, and any command there records its new place', async (t) => {
+  const { root, project, troupe } = aMachine(t);
+  const moved = path.join(root, 'moved');
+  writeFileSync(path.join(project, 'troupe.yaml'), 'enable-admission-plugins: AlwaysPullImages\n');
+  writeFileSync(
+    path.join(project, 'audit.yaml'),
+    'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n',
+  );
+  await troupe(`${UP} --config troupe.yaml --audit-policy ${project}/audit.yaml`);
+  await troupe('down');
+  renameSync(project, moved);
+  t.notRegex(await troupe('status', moved), /are gone/);
+  t.notRegex(await troupe('status', root), /are gone/);
+  const started = await troupe('up --detach', moved);
+  for (const file of ['troupe.yaml', 'audit.yaml']) t.true(started.includes(path.join(moved, file)), started);
+});
+
+test.serial('a new clone gets a new cluster, and is told where that of the deleted project is', async (t) => {
+  const { project, homes, troupe } = aMachine(t);
+  await troupe(UP);
+  await troupe('down');
+  const [earlier] = homes();
+  rmSync(project, { recursive: true });
+  mkdirSync(project);
+  t.true((await troupe(UP)).includes(`is in ${earlier}: to use it instead`));
+});
+
 test.serial('a link whose home is missing does not become a new cluster', async (t) => {
   const { homes, troupe } = aMachine(t);
   await troupe(UP);
