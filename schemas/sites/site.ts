@@ -61,7 +61,7 @@ function healingOf({ healing, disconnection }: SiteSpec): Pick<SiteSettings, 'he
   return { healing: healing.address ? { address: healing.address } : {} };
 }
 
-/** Without a spec, as for a Site that does not exist yet, all settings have their defaults. */
+/** Without a spec, all settings have their defaults. */
 export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings => ({
   name,
   ...(spec.reserved && { reserved: true }),
@@ -72,6 +72,9 @@ export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings =>
   offlineApi: spec.offlineApi ?? true,
   ...healingOf(spec),
 });
+
+/** A Site that does not exist has the settings that it would get if it were created without a spec. */
+export const missingSiteSettings = (name: string): SiteSettings => siteSettings(name, { reserved: true });
 
 export const siteOfNode = ({ metadata }: Pick<Node, 'metadata'>): string | undefined =>
   metadata.labels?.[SITE_LABEL] || undefined;

@@ -1,6 +1,6 @@
 /** Knows each node's site and its settings in one process. Sites are loaded only once a node is in one. */
 import type { ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { SITE_LABEL, SITE_TYPE, type Site, type SiteSettings, siteSettings } from '../../../schemas/sites/site.js';
+import { SITE_LABEL, SITE_TYPE, missingSiteSettings, type Site, type SiteSettings, siteSettings } from '../../../schemas/sites/site.js';
 import { type ChangedEntries, followType, loadOnce } from '../feeds/follow-type.js';
 
 type Listener = (node: string) => void;
@@ -48,10 +48,10 @@ export class NodeSites {
     return entry && (this.#pinned.get(node) ?? (entry.labels?.[SITE_LABEL] || undefined));
   }
 
-  /** Returns the settings of the node's site, or undefined if it has none. A missing Site has the defaults. */
+  /** Returns the settings of the node's site, or undefined if it has none. */
   get(node: string): SiteSettings | undefined {
     const name = this.siteOf(node);
-    return name === undefined ? undefined : (this.#settings.get(name) ?? siteSettings(name));
+    return name === undefined ? undefined : this.#settingsOf(name);
   }
 
   /** Like `get`, but reflects everything that was committed before the call. Throws ServiceUnavailableError. */
@@ -62,10 +62,10 @@ export class NodeSites {
     return this.get(node);
   }
 
-  /** The committed settings of a Site, if it exists. It need not have a node yet. Throws ServiceUnavailableError. */
-  async freshSite(name: string): Promise<SiteSettings | undefined> {
+  /** The committed settings of a site, which need not have a node yet. Throws ServiceUnavailableError. */
+  async freshSite(name: string): Promise<SiteSettings> {
     await (await this.#loadSites())?.fresh();
-    return this.#settings.get(name);
+    return this.#settingsOf(name);
   }
 
   /** Keeps the node in `site` whatever its label. With undefined, the label applies again. */
@@ -118,12 +118,15 @@ export class NodeSites {
     return (await this.#followSites()).cache();
   }
 
+  #settingsOf(name: string): SiteSettings {
+    return this.#settings.get(name) ?? missingSiteSettings(name);
+  }
+
   #siteChanged(name: string, site: Site | undefined): void {
-    const before = this.#settings.get(name) ?? siteSettings(name);
-    const after = siteSettings(name, site?.spec);
-    if (site) this.#settings.set(name, after);
+    const before = this.#settingsOf(name);
+    if (site) this.#settings.set(name, siteSettings(name, site.spec));
     else this.#settings.delete(name);
-    if (JSON.stringify(before) === JSON.stringify(after)) return;
+    if (JSON.stringify(before) === JSON.stringify(this.#settingsOf(name))) return;
     for (const [node, label] of this.#labels) if (label === name) notify(this.#changeListeners, node);
   }
 }

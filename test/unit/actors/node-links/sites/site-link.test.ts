@@ -5,6 +5,7 @@ import { SystemRandom } from '../../../../../runtime/process/random.js';
 import { FLAG_LABELS_ANNOTATION } from '../../../../../schemas/kinds/core/node-labels.js';
 import type { Node, Pod } from '../../../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION, STOPPED_REASON } from '../../../../../schemas/sites/pod-lease.js';
+import { RESERVED_TAINT } from '../../../../../schemas/sites/reservation.js';
 import { SITE_LABEL, siteSettings } from '../../../../../schemas/sites/site.js';
 import { FakeClient, FakeStore } from '../../../../harness/stage/controller-fakes.js';
 import { asHolder, type LinkStage, startLinkStage } from '../link-stage.js';
@@ -25,11 +26,19 @@ test('an agent follows its site label, also if the message about it is lost', as
   const { site } = stage.fleet.machines.get('node-a')!.agent;
   await setMetadata(stage, { labels: { [SITE_LABEL]: 'shop' } });
   await stage.until(() => site.settings !== undefined, 1_000);
-  t.deepEqual(site.settings, siteSettings('shop'));
+  t.deepEqual(site.settings, siteSettings('shop', { reserved: true }));
   const publish = stage.bus.publish.bind(stage.bus);
   stage.bus.publish = (subject, message) => ('site' in (message as object) ? undefined : publish(subject, message));
   await setMetadata(stage, { labels: { [SITE_LABEL]: null } });
   await stage.until(() => site.settings === undefined, 130_000);
+});
+
+test('a node whose Site does not exist is reserved', async (t) => {
+  const stage = await startLinkStage();
+  const taints = () => stage.node('node-a')!.spec?.taints ?? [];
+  await setMetadata(stage, { labels: { [SITE_LABEL]: 'shop' } });
+  await stage.until(() => taints().length > 0, 5_000);
+  t.deepEqual(taints(), [{ key: RESERVED_TAINT, value: 'shop', effect: 'NoSchedule' }]);
 });
 
 test('an agent can neither set nor remove its site label, nor confirm a lease by registering', async (t) => {
