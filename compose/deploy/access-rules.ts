@@ -22,3 +22,18 @@ export function accessRulesIn(annotations: Annotations = {}): Annotations {
 export const countRules = (rules: Annotations): number => Object.keys(rules).length;
 
 export const areSameRules = (a: Annotations, b: Annotations): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/** Whether `rules` have each of `required`, with the same value. */
+export const includesRules = (rules: Annotations, required: Annotations): boolean =>
+  Object.entries(required).every(([name, value]) => rules[name] === value);
+
+/** These make exceptions to other rules, or turn them off. */
+const NGINX_EXCEPTION_NAME = /^(?:satisfy|limit-(?:allow|white)list|enable-global-auth|auth-tls-verify-client)$/;
+
+/** The name of an annotation in `rules` that `required` lack, and that could weaken them if both were combined. */
+export function findWeakeningRule(rules: Annotations, required: Annotations): string | undefined {
+  const overridesOlderName = (name: string): boolean => name.replace('allowlist', 'whitelist') in required;
+  const isException = (name: string): boolean =>
+    name.startsWith(NGINX_PREFIX) && NGINX_EXCEPTION_NAME.test(name.slice(NGINX_PREFIX.length));
+  return Object.keys(rules).find((name) => !(name in required) && (isException(name) || overridesOlderName(name)));
+}

@@ -1,8 +1,8 @@
 /** Keeps a service's new domain from opening it: the domain gets the access rules of the others with its first write. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
-import { type Annotations, accessRulesIn, areSameRules, countRules } from './access-rules.js';
-import { addKeptAnnotations, type KeptDomain, listKeptDomains } from './kept-annotations.js';
+import { type Annotations, accessRulesIn, areSameRules, countRules, findWeakeningRule, includesRules } from './access-rules.js';
+import { addKeptAnnotations, type KeptDomain, keptNameOf, listKeptDomains } from './kept-annotations.js';
 import type { Doubt } from './other-projects.js';
 import type { Step } from './plan-step.js';
 import type { StackApi } from './stack-api.js';
@@ -39,7 +39,7 @@ const keptDomain = ({ name, annotations }: KeptDomain): Domain => ({ name, rules
 const countDomains = (objects: readonly (Manifest | KubeObject)[], sibling: Manifest): number =>
   objects.filter((one) => isIngress(one) && serviceOf(one) === serviceOf(sibling)).length;
 
-/** `removed` are the objects that the same deployment deletes. It writes nothing. */
+/** `removed` are the objects that the same deployment deletes. It writes nothing. Throws if a domain cannot be made as closed as the others. */
 export async function findInheritances(
   api: StackApi,
   steps: readonly PlannedStep[],
@@ -70,7 +70,15 @@ function inheritanceOf(
   // After `stack rm`, only the kept annotations show that the service was protected.
   const domains = served.length > 0 ? served : kept.filter((one) => one.service === service).map(keptDomain);
   const [source] = domains.toSorted((a, b) => countRules(b.rules) - countRules(a.rules));
-  if (!source || Object.keys(source.rules).every((name) => name in own.rules)) return undefined;
+  if (!source || countRules(source.rules) === 0) return undefined;
+  const weakening = findWeakeningRule(own.rules, source.rules);
+  if (weakening) {
+    const holder = live ? `Ingress ${own.name}` : `ConfigMap ${keptNameOf(ingress)}`;
+    throw new Error(
+      `cannot move ${own.name} to service ${service}, because its annotation ${weakening} could weaken the access rules of ${source.name}: remove the annotation from ${holder}, or add it to ${source.name}`,
+    );
+  }
+  if (includesRules(own.rules, source.rules)) return undefined;
   const dissenter = hasRules ? own : domains.find(({ rules }) => !areSameRules(rules, source.rules));
   return { ingress, source, dissenter };
 }

@@ -22,7 +22,7 @@ const KEPT_LABEL = 'stack.troupe.dev/kept-annotations';
 const KEPT_PREFIX = 'kept.';
 const GENERATED_PREFIXES = ['stack.troupe.dev/', 'kubectl.kubernetes.io/', STATE_PREFIX];
 
-const keptNameOf = ({ metadata }: Manifest | KubeObject): string => `${KEPT_PREFIX}${metadata.name}`;
+export const keptNameOf = ({ metadata }: Manifest | KubeObject): string => `${KEPT_PREFIX}${metadata.name}`;
 
 const isGenerated = (key: string): boolean =>
   key === CLUSTER_ISSUER || GENERATED_PREFIXES.some((prefix) => key.startsWith(prefix));
@@ -139,8 +139,10 @@ export async function applyWithKeptAnnotations(api: StackApi, object: Manifest):
   const kept = isIngress(object) ? await findKept(api, object) : undefined;
   if (!kept) return api.apply(object);
   const { apiVersion, kind, metadata } = object;
-  // After an interruption, the Ingress may exist and have newer values.
-  const annotations = { ...readKept(kept), ...addedTo(await api.find('Ingress', metadata.name)) };
+  const live = await api.find('Ingress', metadata.name);
+  // After an interruption, the Ingress may have newer values. Those that it had for another service are older.
+  const isMoving = live !== undefined && serviceOf(live) !== serviceOf(object);
+  const annotations = isMoving ? { ...addedTo(live), ...readKept(kept) } : { ...readKept(kept), ...addedTo(live) };
   await api.apply({ ...object, metadata: { ...metadata, annotations: { ...annotations, ...metadata.annotations } } });
   await api.apply(
     { apiVersion, kind, metadata: { name: metadata.name, labels: {}, annotations } },

@@ -139,3 +139,23 @@ on('neither replacing an open domain with two nor moving a rate-limited one open
   await stack.deployUnready('--yes grown', moved);
   t.is((await k.get('ingress domain.q.example')).metadata.annotations[ALLOWED], '10.0.0.0/8');
 });
+
+on('a domain that moves keeps neither a weaker value nor an exception to the rules', async (t, { troupe }) => {
+  const [stack, k] = [new StackCli(troupe.kubeconfig), troupe.kubectl.in('weaker')];
+  const file = (admin: string[], web: string[]) => ({
+    services: { admin: site(...admin).services.web, web: site(...web).services.web },
+  });
+  const allowedAt = async (host: string) => (await k.get(`ingress domain.${host}`)).metadata.annotations[ALLOWED];
+  const satisfy = 'nginx.ingress.kubernetes.io/satisfy';
+  await stack.deployUnready('weaker', file(['u.example'], ['v.example', 'w.example']));
+  await k.ok(`annotate ingress domain.u.example ${ALLOWED}=10.0.0.0/8`);
+  await k.ok(`annotate ingress domain.v.example ${ALLOWED}=0.0.0.0/0 ${satisfy}=any`);
+  const moved = file(['u.example', 'v.example'], ['w.example']);
+  t.regex(await stack.fails('deploy -c - --yes weaker', moved), /satisfy could weaken the access rules of domain\.u/);
+
+  await k.ok(`annotate ingress domain.v.example ${satisfy}-`);
+  t.regex(await stack.fails('deploy -c - weaker', moved), /no service was changed.*different access rules.*--yes/);
+  t.is(await allowedAt('v.example'), '0.0.0.0/0');
+  await stack.deployUnready('--yes weaker', moved);
+  t.is(await allowedAt('v.example'), '10.0.0.0/8');
+});
