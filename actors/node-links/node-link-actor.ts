@@ -97,7 +97,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#holders = new NodeHolders(self, deps.caches);
     this.#labels = new ProtectedLabels(self, deps);
-    this.#pods = new PodFeed(self, deps.pods, deps.configs, order, this.#node);
+    this.#pods = new PodFeed(self, deps.pods, deps.configs, order, this.#node, deps.policies);
     this.#reports = new PodReports(self, deps.pods, order, deps.caches);
     this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
     this.#reads = new PodReads(self, deps, this.#pods.config, this.#volumes);
@@ -108,6 +108,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   async start(abandoned: AbortSignal): Promise<void> {
     const machineSite = await this.#site.readMachineSite();
     await this.deps.caches.of('nodes'); // The Node's features decide which pods its agent gets.
+    await this.deps.policies.load();
     await this.#pods.start(abandoned);
     this.#site.start(machineSite);
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {

@@ -18,6 +18,7 @@ import type { ConfigWatch } from './config-watch.js';
 import { FeedPosition } from './feeds/feed-position.js';
 import { ReferencedConfig } from './referenced-config.js';
 import type { NodeListener, PodsByNode } from './pods-by-node.js';
+import type { PolicyFeeds } from './policies/policy-feeds.js';
 import type { ReportOrder } from './report-order.js';
 import { oversizedPods } from './oversized-pods.js';
 import type { NodeObject } from './node-object.js';
@@ -51,6 +52,7 @@ export class PodFeed {
     configs: ConfigWatch,
     private readonly order: ReportOrder,
     private readonly agent: Pick<NodeObject, 'takes' | 'understandsWithheldPods'>,
+    private readonly policies: Pick<PolicyFeeds, 'announceBeforePods'>,
   ) {
     this.#position = new FeedPosition(self.clock);
     this.configSerial = Math.floor(self.clock.now());
@@ -137,7 +139,8 @@ export class PodFeed {
     const { storeGeneration, revision } = cache;
     this.#generation = storeGeneration;
     this.#position.begin(revision);
-    return { storeGeneration, revision, pods, token: this.self.token, ...(withheld.length > 0 && { withheld }) };
+    const desired = { storeGeneration, revision, pods, token: this.self.token, ...this.#announcePolicies() };
+    return withheld.length > 0 ? { ...desired, withheld } : desired;
   }
 
   async resend(): Promise<void> {
@@ -162,8 +165,12 @@ export class PodFeed {
     if (pods.length === 0 && removed.length === 0) return;
     this.#position.move(revision);
     // If the changes are too large for the bus, the next heartbeat reveals the gap.
-    const changed = { storeGeneration, after, revision, pods, removed, token: this.self.token };
+    const changed = { storeGeneration, after, revision, pods, removed, token: this.self.token, ...this.#announcePolicies() };
     tryItem('pod-feed', `nodes/${this.self.name}`, () => this.#publish({ changed }));
+  }
+
+  #announcePolicies(): Pick<DesiredPods, 'hasPolicies'> {
+    return this.policies.announceBeforePods(this.self.name) ? { hasPolicies: true } : {};
   }
 
   #differences(changes: readonly ChangeEvent[]): Pick<Parameters<NodeDownProtocol['changed']>[0], 'pods' | 'removed'> {

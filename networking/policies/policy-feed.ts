@@ -5,7 +5,7 @@
  */
 import type { NodeRules, PodPolicies } from './node-rules.js';
 import type { AllowRule } from './compile-policy.js';
-import type { FeedName } from '../../schemas/messages/node-link-feeds.js';
+import type { FeedName, FeedSnapshot } from '../../schemas/messages/node-link-feeds.js';
 
 /** The item's type depends on its key: `on`, `pod UID`, `in/namespace/policy` or `out/…`, and `SET ELEMENT`. */
 export type PolicyItem = true | PodPolicies | readonly AllowRule[];
@@ -14,6 +14,23 @@ export const policyFeed: FeedName<PolicyItem> = { name: 'policies' };
 
 /** This key is present while the cluster has any policy. Each pod of the node then has an item too. */
 export const ANY_POLICY = 'on';
+
+/** The position without policies. It is the same on all hosts, so that a change of host resends no empty snapshot. */
+export const NO_POLICIES = 'none';
+
+/**
+ * Stands in for a lost announcement of the first policy, so that new pods wait for their rules. No host has its
+ * position, so the next heartbeat causes a snapshot.
+ */
+export const firstPolicyNotice: FeedSnapshot<PolicyItem> = {
+  kind: 'snapshot',
+  feed: policyFeed.name,
+  replaces: [NO_POLICIES],
+  position: 'announced',
+  page: 0,
+  pages: 1,
+  items: [[ANY_POLICY, true]],
+};
 
 export const podItem = (uid: string): string => `pod ${uid}`;
 

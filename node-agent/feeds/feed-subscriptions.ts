@@ -9,7 +9,7 @@ import {
   type FeedSnapshot,
   INITIAL_POSITION,
 } from '../../schemas/messages/node-link-feeds.js';
-import { policyFeed } from '../../networking/policies/policy-feed.js';
+import { firstPolicyNotice, NO_POLICIES, policyFeed } from '../../networking/policies/policy-feed.js';
 import { agentLimits } from '../agent-limits.js';
 import type { OfflineCache } from '../offline/cache-directory.js';
 import { type SavedFeed, SubscribedFeed } from './subscribed-feed.js';
@@ -123,6 +123,14 @@ export class FeedSubscriptions {
   /** Applies a feed message that was addressed to this node only. */
   receiveDirect(message: FeedSnapshot | FeedDifference): void {
     if (this.#feeds.get(message.feed ?? '')?.receive(message) === false) this.#scheduleEarlyHeartbeat();
+  }
+
+  /** Call before applying pods that came with `hasPolicies`. If the node knows of no policy, new pods wait for theirs. */
+  expectPolicies(): void {
+    const policies = this.#feeds.get(policyFeed.name);
+    if (policies?.position !== NO_POLICIES) return;
+    policies.receive(firstPolicyNotice);
+    this.#scheduleEarlyHeartbeat();
   }
 
   stop(): void {

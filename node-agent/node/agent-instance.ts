@@ -267,6 +267,7 @@ export class AgentInstance {
     connectivity.set('online');
     this.#reporter.resume();
     events.resume();
+    if (desired.hasPolicies) feeds.expectPolicies();
     this.replacePods(desired, true);
     void lease.renew();
   }

@@ -441,6 +441,7 @@ export class NodeAgent {
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
     this.site.receive(down);
     if (down.traceParents) this.#traceNewPods((down.changed ?? down.desired)?.pods ?? [], down.traceParents);
+    if ((down.changed ?? down.desired)?.hasPolicies) this.feeds.expectPolicies();
     // The next instance gets all pods when it registers.
     const instance = this.#instance.isStopped ? undefined : this.#instance;
     if (down.desired) instance?.replacePods(down.desired, false);

@@ -274,6 +274,8 @@ export interface DesiredPods {
   pods: Pod[];
   /** The UIDs of further desired pods that could not be sent. The agent keeps what it has of them. */
   withheld?: string[];
+  /** The cluster has NetworkPolicies. It travels with the pods, so that none starts because another message was lost. */
+  hasPolicies?: true;
   /**
    * The owner token of the sending node link: `<generation>.<epoch>.<incarnation>`. Messages from an earlier owner are
    * ignored.
@@ -303,6 +305,8 @@ export interface NodeDownProtocol {
     revision: number;
     pods: Pod[];
     removed: { namespace: string; name: string; uid: string }[];
+    /** As in `DesiredPods`. */
+    hasPolicies?: true;
     token?: string;
   }): void;
   /**

@@ -3,7 +3,7 @@ import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { FeedDifference, FeedSnapshot } from '../../../schemas/messages/node-link-feeds.js';
-import { memberItem, type PolicyItem, policyFeed, ruleItems } from '../../../networking/policies/policy-feed.js';
+import { memberItem, NO_POLICIES, type PolicyItem, policyFeed, ruleItems } from '../../../networking/policies/policy-feed.js';
 import type { NodeRules } from '../../../networking/policies/node-rules.js';
 import { type FeedPage, pagesOf } from '../feeds/feed-pages.js';
 import { FeedPosition } from '../feeds/feed-position.js';
@@ -12,8 +12,6 @@ import type { SetMembers } from './set-members.js';
 /** The pod sets that a node's rules refer to, by name. */
 export type NodeSets = ReadonlyMap<string, SetMembers>;
 
-/** The position without policies. It is the same on all hosts, so that a change of host resends no empty snapshot. */
-const NOTHING = 'none';
 const NO_ITEMS: ReadonlyMap<string, PolicyItem> = new Map();
 const NO_SETS: NodeSets = new Map();
 
@@ -73,17 +71,17 @@ export class NodePolicyFeed {
 
   /** Announces the cluster's first policy. The node starts no new pods until their rules follow. */
   announce(): void {
-    if ((this.#position.current ?? this.reader) === NOTHING)
+    if ((this.#position.current ?? this.reader) === NO_POLICIES)
       this.publishChanges({ pods: new Map(), policies: new Map(), sets: new Map() });
   }
 
   /** Called when no policies remain. */
   clear(): void {
-    if (this.#position.current === NOTHING) return;
+    if (this.#position.current === NO_POLICIES) return;
     const isNew = !this.hasSentSnapshot;
     [this.#rules, this.#sets] = [NO_ITEMS, NO_SETS];
-    this.#position.begin(NOTHING);
-    if (!isNew || this.reader !== NOTHING) this.#resend();
+    this.#position.begin(NO_POLICIES);
+    if (!isNew || this.reader !== NO_POLICIES) this.#resend();
   }
 
   #send(page: FeedPage): void {

@@ -32,6 +32,7 @@ export interface PolicyFeedsDependencies {
 export class PolicyFeeds {
   readonly #nodes = new Map<string, NodePolicyFeed>();
   #count: Promise<View<true>> | undefined;
+  #loadedCount: View<true> | undefined;
   #cluster: ClusterPolicies | undefined;
   #debounceTimer: Timer | undefined;
   #working: Promise<void> | undefined;
@@ -54,6 +55,18 @@ export class PolicyFeeds {
     this.#wake();
   }
 
+  /** Call before `announceBeforePods`. Idempotent. Rejects while the store is unavailable. */
+  async load(): Promise<void> {
+    await this.#counted();
+  }
+
+  /** Call before sending pods to a node. Announces the first policy if that is due, and returns whether any exists. */
+  announceBeforePods(node: string): boolean {
+    if (!this.#loadedCount?.size) return false;
+    if (!this.#cluster) this.#nodes.get(node)?.announce();
+    return true;
+  }
+
   /** Whether the node's policies have changed since this position. */
   isBehind(node: string, position: string): boolean {
     return this.#nodes.get(node)?.hasGapAt(position) ?? false;
@@ -71,7 +84,7 @@ export class PolicyFeeds {
         view.onChange(({ before, after }) => {
           if (before !== after) this.#wake();
         });
-        return view;
+        return (this.#loadedCount = view);
       })
       .catch((error: unknown) => {
         this.#count = undefined;

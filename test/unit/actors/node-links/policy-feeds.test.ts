@@ -6,10 +6,15 @@ import { PolicyFeeds } from '../../../../actors/node-links/policies/policy-feeds
 import { nodeDownSubject } from '../../../../bus/subjects.js';
 import type { FeedDifference, FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
 import { type PolicyItem, policyFeed } from '../../../../networking/policies/policy-feed.js';
+import type { SubscribedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
+import { PolicySource } from '../../../../node-agent/network/policies/policy-source.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { startLinkStage } from './link-stage.js';
 
 const POLICIES = 'networkpolicies.networking.k8s.io';
+
+const statusOnNode = (feed: SubscribedFeed<PolicyItem>, uid: string): string =>
+  new PolicySource(feed, 'missing', () => false).statusOf(uid);
 
 /** Starts two nodes. The agent of `node-a` subscribes to policies, and the agent of `node-b` does not. */
 async function startPolicyStage() {
@@ -63,6 +68,29 @@ test('a node is notified of the first policy before its rules are computed', asy
   await stage.apply('one', { podSelector: {} });
   await stage.until(() => stage.heard.items.size === 3);
   t.deepEqual(stage.seen(), ['on', `pod ${stage.pod('web')!.metadata.uid},in/default/one`]);
+});
+
+test('a new pod waits for its rules although all messages about the first policy are lost', async (t) => {
+  const stage = await startPolicyStage();
+  stage.setDeaf(true);
+  await stage.apply('one', { podSelector: {} });
+  await stage.clock.advance(100);
+  t.deepEqual(stage.items(), {});
+  const { uid } = (await stage.createPod('web', 'node-a')).metadata;
+  await stage.until(() => stage.pod('web')?.status?.startTime !== undefined, 1_000);
+  t.is(statusOnNode(stage.heard, uid), 'unknown');
+  stage.setDeaf(false);
+  await stage.until(() => statusOnNode(stage.heard, uid) === 'listed', 15_000);
+});
+
+test('pods that a node gets with a new session wait too if it has missed the first policy', async (t) => {
+  const stage = await startPolicyStage();
+  const publish = stage.bus.publish.bind(stage.bus);
+  stage.bus.publish = (to, message) => (to === nodeDownSubject('node-a') ? undefined : publish(to, message));
+  await stage.apply('one', { podSelector: {} });
+  const { uid } = (await stage.createPod('web', 'node-a')).metadata;
+  await stage.until(() => stage.pod('web')?.status?.startTime !== undefined, 60_000);
+  t.is(statusOnNode(stage.heard, uid), 'unknown');
 });
 
 test('a node that moves to a host is notified of the first policy too, but keeps rules that it has', async (t) => {
