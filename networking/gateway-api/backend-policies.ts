@@ -9,7 +9,8 @@ import {
   type PolicyItem,
 } from '../../schemas/messages/gateway-objects.js';
 import { byAge, type GatewaySources, namespaceOf } from './gateway-sources.js';
-import { conditionUnless, describeIgnored } from './route-conditions.js';
+import { conditionUnless } from './route-conditions.js';
+import { rejectTlsOptions } from './tls-options.js';
 import { type ResolvedCaBundle, resolveCaBundle } from './ca-bundle-refs.js';
 
 export interface PolicyStatus {
@@ -85,12 +86,12 @@ export class BackendPolicies {
   }
 }
 
-function validatePolicy({ validation }: PolicyItem, { pem, flaw }: ResolvedCaBundle): ConditionCause | undefined {
+function validatePolicy({ validation, options }: PolicyItem, { pem, flaw }: ResolvedCaBundle): ConditionCause | undefined {
   const { hostname, wellKnownCACertificates: wellKnown } = validation;
   if (!isHostName(hostname)) return { reason: 'Invalid', message: 'validation.hostname is not a valid hostname' };
   if (wellKnown && wellKnown !== 'System')
     return { reason: 'Invalid', message: `wellKnownCACertificates ${wellKnown} is not supported; use System` };
-  if (pem || wellKnown) return undefined;
+  if (pem || wellKnown) return rejectTlsOptions('spec.options', options, 'Invalid');
   return { reason: 'NoValidCACertificate', message: flaw?.message ?? 'the policy specifies no CA certificate' };
 }
 
@@ -112,7 +113,6 @@ function findMissingPort(
 }
 
 function conditionsOf({
-  item,
   isConflicted,
   invalid,
   missingTarget,
@@ -123,9 +123,8 @@ function conditionsOf({
     reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',
     message: flaw.message,
   };
-  const ignored = describeIgnored(Object.keys(item.options ?? {}).map((name) => `spec.options[${name}]`));
   return [
-    conditionUnless('Accepted', isConflicted ? conflict : (invalid ?? missingTarget), ignored),
+    conditionUnless('Accepted', isConflicted ? conflict : (invalid ?? missingTarget)),
     conditionUnless('ResolvedRefs', unresolved),
   ];
 }

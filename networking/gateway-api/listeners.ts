@@ -16,7 +16,7 @@ import { gatewayServiceKey } from './gateway-service.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
 import { intersectHostnames } from '../proxy/hostnames.js';
 import { type OwnSet, ownGateways } from './listener-sets.js';
-import { describeIgnored } from './route-conditions.js';
+import { rejectTlsOptions } from './tls-options.js';
 
 export interface ResolvedListener extends AddressAssignment {
   readonly gateway: ObjectKey;
@@ -134,9 +134,11 @@ function resolveListener(
   };
 }
 
-function rejectionOf({ protocol }: GatewayListener, hostname: string): ConditionCause | undefined {
+function rejectionOf({ protocol, tls }: GatewayListener, hostname: string): ConditionCause | undefined {
   if (!Object.hasOwn(kindsOfProtocol, protocol))
     return { reason: 'UnsupportedProtocol', message: `protocol ${protocol} is not supported` };
+  const options = rejectTlsOptions('tls.options', tls?.options, 'UnsupportedValue');
+  if (options) return options;
   return hostname && !isHostName(hostname) ? { reason: 'Invalid', message: 'the hostname is not valid' } : undefined;
 }
 
@@ -211,14 +213,12 @@ export function listenerConditions(seen: ResolvedListener): GatewayCondition[] {
     holder === undefined
       ? undefined
       : { reason: 'Pending', message: `Gateway ${holder} already uses the same port and hostname` };
-  const accepted = condition('Accepted', refused ?? conflict, 'Accepted');
-  const options = Object.keys(seen.listener.tls?.options ?? {}).map((name) => `tls.options[${name}]`);
   const overlap = {
     reason: 'OverlappingHostnames',
     message: `the hostname overlaps with that of listener ${overlapping}`,
   };
   return [
-    { ...accepted, message: accepted.message || describeIgnored(options) },
+    condition('Accepted', refused ?? conflict, 'Accepted'),
     condition('Programmed', invalid ?? waiting, 'Programmed'),
     condition('ResolvedRefs', unresolved, 'ResolvedRefs'),
     condition('Conflicted', conflict, 'NoConflicts', true),

@@ -18,6 +18,8 @@ export const clientCertificateAnnotations = ['auth-tls-secret', 'auth-tls-verify
 
 /** OpenSSL accepts no longer chain. */
 const DEPTH_MAX = 100;
+/** As in ingress-nginx. */
+const DEPTH_DEFAULT = 1;
 
 const MODES = { on: 'required', optional: 'optional', optional_no_ca: 'unverified' } as const;
 
@@ -37,12 +39,12 @@ export function clientCertificateSettings(values: AnnotationValues): ClientCerti
   const errorPage = values.template('auth-tls-error-page');
   if (errorPage && !/^https?:\/\//.test(errorPage))
     return values.reject('auth-tls-error-page', 'must be an absolute URL');
-  const intermediatesMax = values.number('auth-tls-verify-depth', DEPTH_MAX);
+  const intermediatesMax = values.number('auth-tls-verify-depth', DEPTH_MAX) ?? DEPTH_DEFAULT;
   return {
     secret,
     check: {
       mode: MODES[verify ?? 'on'],
-      ...(intermediatesMax !== undefined && { intermediatesMax }),
+      intermediatesMax,
       ...(subject && { subject }),
       ...(errorPage && { errorPage }),
       ...(values.flag('auth-tls-pass-certificate-to-upstream') && { isForwarded: true }),

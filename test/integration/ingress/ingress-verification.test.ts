@@ -44,7 +44,8 @@ proxyTest('auth-tls-verify-depth limits the intermediate CAs of a client, and a 
     ingresses: [
       mutual('zero.example', { 'auth-tls-verify-depth': '0' }),
       mutual('one.example', { 'auth-tls-verify-depth': '1' }),
-      mutual('any.example'),
+      mutual('two.example', { 'auth-tls-verify-depth': '2' }),
+      mutual('default.example'),
       mutual('invalid.example', { 'auth-tls-verify-depth': 'one' }),
       mutual('told.example', { 'auth-tls-verify-depth': '1', 'auth-tls-verify-client': 'optional_no_ca' }),
     ],
@@ -54,7 +55,8 @@ proxyTest('auth-tls-verify-depth limits the intermediate CAs of a client, and a 
     Promise.all(clients.map((connection) => status('/', { host, isTls: true, connection })));
   t.deepEqual(await statuses('zero.example'), [200, 400, 400, 400]);
   t.deepEqual(await statuses('one.example'), [200, 200, 200, 400]);
-  t.deepEqual(await statuses('any.example'), [200, 200, 200, 200]);
+  t.deepEqual(await statuses('two.example'), [200, 200, 200, 200]);
+  t.deepEqual(await statuses('default.example'), [200, 200, 200, 400]);
   t.deepEqual(await statuses('invalid.example'), [503, 503, 503, 503]);
   const told = await ask('/', { host: 'told.example', isTls: true, connection: clients[3]! });
   t.is(echoOf(told).headers['ssl-client-verify'], 'FAILED:22');

@@ -118,18 +118,21 @@ const withPolicy = (policy: Partial<PolicyItem>): World => ({
 });
 const acceptanceOf = (policy: Partial<PolicyItem>) => planOf(withPolicy(policy)).policies.get('shop/p')!.conditions[0];
 
-test('ignored TLS options are listed in the status', (t) => {
+test('a listener or BackendTLSPolicy with TLS options is not accepted, and serves nothing', (t) => {
   const gateway = aGateway(
     `[{ name: a, port: 443, protocol: HTTPS, tls: { ${certificate}, options: { example.com/min: '1.3' } } }]`,
   );
   t.like(statusOf(gateway).listeners![0]!.conditions[0], {
-    status: 'True',
-    message: 'not supported and ignored: tls.options[example.com/min]',
+    status: 'False',
+    reason: 'UnsupportedValue',
+    message: 'tls.options are not supported: remove example.com/min',
   });
+  t.like(statusOf(gateway).listeners![0]!.conditions[1], { type: 'Programmed', status: 'False' });
   t.like(acceptanceOf({ options: { 'example.com/min': '1.3' } }), {
-    status: 'True',
-    message: 'not supported and ignored: spec.options[example.com/min]',
+    status: 'False',
+    message: 'spec.options are not supported: remove example.com/min',
   });
+  t.is(outcomesOf(withPolicy({ options: { 'example.com/min': '1.3' } })).outcome('a'), '500 no-authority');
 });
 
 test('a BackendTLSPolicy with unknown CAs or an unknown port is not accepted', (t) => {
