@@ -95,6 +95,14 @@ export function mainContainer(
   return { container, options, secret };
 }
 
+/** A step has the service's capabilities and profiles, but its own user, and is privileged only if it says so itself. */
+function stepSecurityOf({ securityContext }: Container, step: Step): Container['securityContext'] {
+  const { runAsUser: _, runAsGroup: __, ...inherited } = securityContext ?? {};
+  // The API refuses a privileged container that forbids privilege escalation.
+  if (step.privileged) return { ...inherited, privileged: true, allowPrivilegeEscalation: undefined };
+  return { ...inherited, privileged: undefined };
+}
+
 export function initContainers(scope: ServiceScope, main: PlannedContainer): PlannedContainer[] {
   const { service, objectName, mode, notices, at } = scope;
   return ((service.pre_start ?? []) as readonly Step[]).map((step, i) => {
@@ -115,11 +123,12 @@ export function initContainers(scope: ServiceScope, main: PlannedContainer): Pla
       workingDir: directoryOf(step.working_dir ?? service.working_dir),
       ...variables,
       volumeMounts: main.container.volumeMounts,
-      securityContext: { ...user.ids, privileged: step.privileged || undefined },
+      resources: main.container.resources,
+      securityContext: { ...user.ids, ...stepSecurityOf(main.container, step) },
     };
     return {
       container,
-      options: { user: user.named, fillVolumes: hasOwnImage ? undefined : main.options.fillVolumes },
+      options: { user: user.named, ulimits: main.options.ulimits, fillVolumes: hasOwnImage ? undefined : main.options.fillVolumes },
       secret,
     };
   });

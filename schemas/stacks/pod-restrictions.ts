@@ -33,8 +33,12 @@ export function fileOwnerOf({ metadata }: Pod, volume: string): FileOwner | unde
   return { uid: Number(uid), gid: Number(gid), mode: mode === undefined ? undefined : Number.parseInt(mode, 8) };
 }
 
+/** Sidecars, which a webhook may have added, are not part of the service. */
+const isOfService = ({ containers, initContainers = [] }: Pod['spec'], name: string): boolean =>
+  name === containers[0]?.name || initContainers.some((step) => step.name === name && step.restartPolicy !== 'Always');
+
 export function pidsLimitOf({ metadata, spec }: Pod, { name }: Container): number | undefined {
   const text = metadata.annotations?.[PIDS_LIMIT];
-  if (text === undefined || name !== spec.containers[0]?.name || !/^[1-9]\d{0,9}$/.test(text)) return undefined;
+  if (text === undefined || !isOfService(spec, name) || !/^[1-9]\d{0,9}$/.test(text)) return undefined;
   return Math.min(Number(text), PIDS_MAX);
 }

@@ -2,6 +2,7 @@
 import test from 'ava';
 import { resourcesOf } from '../../../../node-agent/pod/container-spec.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
+import { CONTAINER_OPTIONS } from '../../../../schemas/stacks/container-options.js';
 import { type FileOwner, fileOwnerOf } from '../../../../schemas/stacks/pod-restrictions.js';
 import { tmpfsFlagsOf } from '../../../../schemas/stacks/pod-settings.js';
 import { containerOf, convert, templateOf, web } from './converted.js';
@@ -38,8 +39,8 @@ test("both keys for a limit of processes apply to the service's container only, 
     const pod = await podFor(`${keys}, pre_start: [{command: migrate}]`);
     return [...pod.spec.containers, ...pod.spec.initContainers!].map((one) => resourcesOf(pod, one, 2 ** 30).pidsLimit);
   };
-  t.deepEqual(await limitsFor('pids_limit: 10'), [10, undefined]);
-  t.deepEqual(await limitsFor('deploy: {resources: {limits: {pids: 20}}}'), [20, undefined]);
+  t.deepEqual(await limitsFor('pids_limit: 10'), [10, 10]);
+  t.deepEqual(await limitsFor('deploy: {resources: {limits: {pids: 20}}}'), [20, 20]);
   t.deepEqual(await limitsFor('pids_limit: -1'), [undefined, undefined]);
 });
 
@@ -58,4 +59,30 @@ test('SELinux labels become seLinuxOptions, and an empty restriction is no refus
   const conversion = await convert(web('cpuset: "", security_opt: ["label=type:strict_t", "label:level:s0:c1,c2"]'));
   t.deepEqual([conversion.refusals, conversion.warnings], [[], []]);
   t.deepEqual(containerOf(conversion).securityContext?.seLinuxOptions, { type: 'strict_t', level: 's0:c1,c2' });
+});
+
+test("a pre_start step has the service's restrictions and limits", async (t) => {
+  const pod = await podFor(
+    'cap_drop: [ALL], cap_add: [CHOWN], read_only: true, security_opt: [no-new-privileges], mem_limit: 64m, cpus: 1, ' +
+      'ulimits: {nofile: 64}, user: "5:6", pre_start: [{command: a, user: "0"}, {command: b, privileged: true}]',
+  );
+  const [step, privileged] = pod.spec.initContainers!;
+  t.like(step, {
+    resources: { limits: { cpu: '1', memory: '64Mi' } },
+    securityContext: {
+      capabilities: { add: ['CHOWN'], drop: ['ALL'] },
+      readOnlyRootFilesystem: true,
+      allowPrivilegeEscalation: false,
+      runAsUser: 0,
+      runAsGroup: undefined,
+    },
+  });
+  t.like(privileged!.securityContext, { privileged: true, allowPrivilegeEscalation: undefined });
+  const options: unknown = JSON.parse(pod.metadata.annotations![CONTAINER_OPTIONS]!);
+  t.like(options, { 'pre-start-0': { ulimits: { nofile: { soft: 64, hard: 64 } } } });
+});
+
+test('a pre_start step of a privileged service is not privileged', async (t) => {
+  const pod = await podFor('privileged: true, pre_start: [{command: a}]');
+  t.falsy(pod.spec.initContainers![0]!.securityContext?.privileged);
 });
