@@ -15,7 +15,7 @@ export function logRootsOf(usesSystemLogs: boolean, dataDirectory: string): read
 /** A collector may be the node's first pod, and its hostPath volumes may require the directories. Never throws. */
 export function createCollectorDirectories(root: string): void {
   try {
-    for (const name of ['pods', 'containers']) mkdirSync(path.join(root, name), { recursive: true, mode: 0o755 });
+    for (const name of ['pods', 'containers']) mkdirSync(path.join(root, name), { recursive: true, mode: 0o750 });
   } catch {
     // The archive tries again with the first container, and logs the failure.
   }

@@ -1,6 +1,6 @@
 /** Writes container logs in the CRI format at the kubelet's paths, where log collectors expect them. */
-import { appendFileSync, lstatSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
-import { rmdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, lstatSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { rmdirSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { removeDeadEngineLinks } from '../../../../migrations/readers/features/logs/archive/store/engine-links.js';
 import type { LogRun } from '../../../../schemas/logs/log-run.js';
@@ -72,6 +72,7 @@ export class CollectorFiles {
 
   #create(file: string, link: string): number {
     for (const each of [file, link]) mkdirSync(path.dirname(each), { recursive: true, mode: 0o755 });
+    for (const name of ['pods', 'containers']) hideFromOthers(path.join(this.root, name));
     writeFileSync(path.join(file, '..', '..', MARKER), this.owner);
     const stats = lstatSync(file, { throwIfNoEntry: false });
     // A link leads to someone else's file, which must not be written to.
@@ -82,6 +83,15 @@ export class CollectorFiles {
     }
     return stats?.isFile() ? stats.size : 0;
   }
+}
+
+/**
+ * The entries name namespaces and pods. The kubelet's `pods` has the mode 0750 too. A collector that can read the files,
+ * as their owner or group, still can.
+ */
+function hideFromOthers(directory: string): void {
+  const { mode } = statSync(directory);
+  if (mode & 0o007) chmodSync(directory, mode & 0o7770);
 }
 
 /** Whether another kubelet writes its logs here. Its pods have regular files, and lack Troupe's marker. */

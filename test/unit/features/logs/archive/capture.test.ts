@@ -4,7 +4,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  symlinkSync,
+  statSync, symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
@@ -195,6 +195,18 @@ test('pushed lines resume without repeats, and with a gap if the runtime has los
   t.like(await stage.readAll('a'), { texts: ['1', '2', '3'], gaps: [] });
   await push(7);
   t.like(await stage.readAll('a'), { texts: ['1', '2', '3', '7'], gaps: [{ reason: 'rotated' }] });
+});
+
+test("other users cannot list collectors' directories, also those of an earlier release", async (t) => {
+  const stage = startArchive(t);
+  const directories = ['pods', 'containers'].map((name) => path.join(stage.collectorRoot, name));
+  for (const directory of directories) mkdirSync(directory, { recursive: true, mode: 0o755 });
+  (await stage.start(aRun('a'))).write(['marker']);
+  await stage.archive.release('a');
+  t.deepEqual(
+    directories.map((directory) => statSync(directory).mode & 0o777),
+    [0o750, 0o750],
+  );
 });
 
 test("collectors' files replace the links of earlier releases, and go a while after their container", async (t) => {
