@@ -4,7 +4,7 @@
  */
 import type { Container, Pod } from '../meta/object.js';
 
-/** The number of processes and threads that the pod's first container may have. */
+/** The number of processes and threads that the pod's first container, and each init container, may have. */
 export const PIDS_LIMIT = 'stack.troupe.dev/pids-limit';
 /** The owners of the files in Secret and ConfigMap volumes, with an optional octal mode: `VOLUME=UID:GID:MODE …`. */
 export const FILE_OWNERS = 'stack.troupe.dev/file-owners';
