@@ -1,6 +1,6 @@
 /**
- * The login links and sessions of `troupe up`, as files in its data directory. Sessions thus survive a restart, and
- * the directory's owner, who can read the admin kubeconfig anyway, can create links from another process.
+ * The login links and sessions of `troupe up`, as files in its data directory. The directory's owner, who can read
+ * the admin kubeconfig anyway, can thus create links from another process. Each start deletes them.
  */
 import { existsSync, readdirSync, readFileSync, unlinkSync } from 'node:fs';
 import path from 'node:path';

@@ -334,7 +334,11 @@ on('unsaved edits survive a crash of the server, a reload and an expired login',
     await banner.waitFor();
     t.is(await button(page, 'Review changes').count(), 0);
   });
+  await page.getByRole('dialog', { name: 'Your session has expired' }).waitFor();
+  const afterCrash = await page.context().newPage();
+  await afterCrash.goto(await cluster.link());
   await banner.waitFor({ state: 'detached' });
+  await afterCrash.close();
   await yaml(tab).getByText('size: huge').waitFor();
   await page.reload();
   await yaml(tab).getByText('size: huge').waitFor();

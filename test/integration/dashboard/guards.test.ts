@@ -1,6 +1,8 @@
 /** The guards of both loopback dashboards, `troupe up`'s and `troupe dashboard`'s, on a real cluster. */
+import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import test from 'ava';
 import { parse, stringify } from 'yaml';
@@ -9,7 +11,7 @@ import { codeOf, DashboardClient } from '../../harness/cluster/dashboard-client.
 import { type LoginLink, printLink } from '../../harness/cluster/dashboard-links.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { type RawApi, rawApi } from '../../harness/cluster/raw-api.js';
-import { removeTroupe, TroupeProcess } from '../../harness/cluster/troupe-process.js';
+import { removeTroupe, TroupeProcess, troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
 
 const POD = '/api/v1/namespaces/default/pods/web';
 const BINDINGS = '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings';
@@ -163,8 +165,30 @@ test.serial('revoking a role ends the open watches, logs and terminals that need
   t.is((await socket.errorOf(4)).code, 403);
 });
 
-test.serial('a session survives a crash on the same port, and a logout ends it with its sockets', async (t) => {
+test.serial("a browser logs in although the link is not on its command line", async (t) => {
+  const [browser, record] = ['browser', 'browser.json'].map((name) => path.join(troupe.dataDirectory, name));
+  const script = `const url = process.argv[2];
+    fetch(url, { redirect: 'manual' }).then(({ headers }) =>
+      require('node:fs').writeFileSync(${JSON.stringify(record)}, JSON.stringify([url, headers.get('location')])));`;
+  writeFileSync(browser!, `#!${process.execPath}\n${script}`, { mode: 0o700 });
+  const args = [troupeEntryPoint, 'dashboard', '--kubeconfig', troupe.kubeconfig];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { env: { ...process.env, BROWSER: browser } });
+  await waitFor(() => statSync(record!, { throwIfNoEntry: false })?.size);
+  const [argument, link] = JSON.parse(readFileSync(record!, 'utf8')) as string[];
+  t.notRegex(argument!, /code/);
+  t.is(link, stdout.trim());
+});
+
+test.serial('a restart ends all sessions and links, which whoever had the port may have received', async (t) => {
+  const unused = await printLink(troupe.kubeconfig);
   await troupe.crash();
+  t.is((await admin.call('GET', POD)).status, 401);
+  await t.throwsAsync(DashboardClient.fromLink(unused.url), { message: /already been used/ });
+  admin = await DashboardClient.fromLink((await printLink(troupe.kubeconfig)).url);
+  t.is((await admin.call('GET', POD)).status, 200);
+});
+
+test.serial('a logout ends a session with its sockets', async (t) => {
   const socket = await admin.openSocket();
   t.deepEqual(socket.messages, [{ type: 'ready' }]);
   await admin.call('DELETE', dashboardPaths.session);
