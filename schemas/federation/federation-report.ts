@@ -145,3 +145,13 @@ export function placementStateOf(placement: Placement): 'Ready' | 'Progressing' 
   const isCurrent = placement.status?.observedGeneration === placement.metadata.generation;
   return isCurrent && ready?.status === 'True' ? 'Ready' : 'Progressing';
 }
+
+const RETRY_NOTE = ' is retrying after an error: ';
+
+/** Continues a description of progress. */
+export const formatRetryNote = (member: string, error: string): string => `; ${member}${RETRY_NOTE}${error}`;
+
+export function withoutRetryNote(progress: string): string {
+  const at = progress.indexOf(RETRY_NOTE);
+  return at < 0 ? progress : progress.slice(0, progress.lastIndexOf('; ', at));
+}

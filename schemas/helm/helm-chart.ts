@@ -62,6 +62,8 @@ export interface HelmChartStatus {
   readonly chartDigest?: string | undefined;
   readonly appliedInputs?: string | undefined;
   readonly keptObjects?: readonly string[] | undefined;
+  /** Hashes of the latest steps of the rollout to members or sites, while the HelmChart waits for it. */
+  readonly rolloutSteps?: readonly string[] | undefined;
   /** These four describe the consecutive failures since then. */
   readonly failures?: number | undefined;
   readonly failedInputs?: string | undefined;

@@ -79,6 +79,7 @@ const helmChart = definitionOf(
     chartDigest: text('The SHA-256 of the chart archive that was last installed.'),
     appliedInputs: text('A hash of the spec and the Secrets that were last installed.'),
     keptObjects: { ...strings, description: 'The objects with data that the last upgrade kept instead of deleting.' },
+    rolloutSteps: { ...strings, description: 'Hashes of the latest steps of the rollout to members or sites.' },
     failures: count('The number of consecutive failed attempts.'),
     failedInputs: text('A hash of the spec and the Secrets with which the last attempt failed.'),
     lastError: text('The error of the last failed attempt.'),
@@ -120,4 +121,4 @@ const helmRollback = definitionOf(
   },
 );
 
-export const helmDefinitions: readonly CustomResourceDefinition[] = [withSchemaRevision(1, helmChart), helmRollback];
+export const helmDefinitions: readonly CustomResourceDefinition[] = [withSchemaRevision(2, helmChart), helmRollback];

@@ -151,6 +151,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
       /^CustomResourceDefinition sites\.troupe\.dev (metadata\.annotations\.troupe\.dev\/schema-revision|spec\.\S+\.reserved\.description)$/,
   },
   {
+    by: "a HelmChart's status lists the steps of its rollout",
+    change:
+      /^CustomResourceDefinition helmcharts\.helm\.troupe\.dev (metadata\.(generation|annotations(\.troupe\.dev\/schema-revision)?)|spec\.\S+\.rolloutSteps)$/,
+  },
+  {
     by: 'a Placement has the new value DuplicateAll',
     change:
       /^CustomResourceDefinition placements\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.replicas\.(description|enum\.[12]))$/,

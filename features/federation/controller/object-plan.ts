@@ -1,4 +1,5 @@
 /** What a reconcile wants for one object, and the writes that bring its Works there. */
+import { formatRetryNote } from '../../../schemas/federation/federation-report.js';
 import type { PlacementProblem } from '../../../schemas/federation/placement.js';
 import type { Member } from './members.js';
 import type { Rendered, Renderer } from './objects/renderer.js';
@@ -98,7 +99,7 @@ export function deliveryProblems(state: ObjectState, members: readonly Member[])
 /** Continues a description of progress with an error that a member retries. Most pass at once, so it is no problem. */
 export function retryNoteOf(works: readonly WorkItem[]): string {
   const work = works.find(({ error }) => error);
-  return work ? `; ${work.member} is retrying after an error: ${quote(work.error)}` : '';
+  return work ? formatRetryNote(work.member, quote(work.error)) : '';
 }
 
 export const unreachableProblems = (members: readonly Member[], areSites = false): PlacementProblem[] =>

@@ -34,6 +34,9 @@ const CHEAP_RETRY_MAX_MS = 20_000;
 const QUICK_INTERRUPTIONS_MAX = 10;
 /** Helm's errors can quote whole manifests. */
 const MESSAGE_LENGTH_MAX = 2_000;
+/** A rollout that is stuck alternates between far fewer steps. */
+const STEPS_MAX = 32;
+const STEP_HASH_LENGTH = 8;
 
 const sortKeys = (_: string, value: unknown): unknown =>
   value && typeof value === 'object' && !Array.isArray(value)
@@ -57,16 +60,8 @@ export function withReady(
 ): readonly HelmCondition[] {
   const message = text.length > MESSAGE_LENGTH_MAX ? `${text.slice(0, MESSAGE_LENGTH_MAX).toWellFormed()}…` : text;
   const condition = { type: 'Ready', status: ready, reason, message, observedGeneration: metadata.generation } as const;
-  const earlier = status?.conditions?.filter((before) => !hasProgressed(before, condition));
-  return setCondition<HelmCondition>(earlier, condition, formatTime(nowMs));
+  return setCondition<HelmCondition>(status?.conditions, condition, formatTime(nowMs));
 }
-
-/**
- * The wait for members and sites starts again when it is for others, so that only a rollout that stands still becomes a
- * problem.
- */
-const hasProgressed = (before: HelmCondition, now: Pick<HelmCondition, 'type' | 'reason' | 'message'>): boolean =>
-  before.type === now.type && now.reason === 'PlacementUnknown' && before.message !== now.message;
 
 export const statusWith = (
   chart: HelmChart,
@@ -75,6 +70,7 @@ export const statusWith = (
   fields: HelmChartStatus = {},
 ): HelmChartStatus => ({
   ...chart.status,
+  rolloutSteps: undefined,
   ...fields,
   observedGeneration: chart.metadata.generation,
   conditions: withReady(chart, ready, nowMs),
@@ -118,13 +114,37 @@ export const isReady = (chart: HelmChart | undefined): boolean =>
   conditionOf(chart?.status?.conditions, 'Ready')?.status === 'True' &&
   chart?.status?.observedGeneration === chart?.metadata.generation;
 
-export function readinessOfDeployed(
+export function statusOfDeployed(
+  chart: HelmChart,
+  { message, rejection }: { readonly message: string; readonly rejection: Rejection | undefined },
+  nowMs: number,
+  fields: HelmChartStatus,
+): HelmChartStatus {
+  if (!rejection) return statusWith(chart, ['True', 'Deployed', message], nowMs, fields);
+  const text = `${message} ${rejection.message}`;
+  if (rejection.ready === 'False') return statusWith(chart, ['False', 'PlacementFailed', text], nowMs, fields);
+  const { rolloutSteps, hasProgressed } = trackRollout(chart, rejection.step, text);
+  const since = hasProgressed ? { ...chart, status: { ...chart.status, conditions: [] } } : chart;
+  return statusWith(since as HelmChart, ['Unknown', 'PlacementUnknown', text], nowMs, { ...fields, rolloutSteps });
+}
+
+/**
+ * The wait for members and sites starts again with each step that the rollout has not been at before, so that it becomes
+ * a problem if it stands still or goes in circles.
+ */
+function trackRollout(
+  { status }: HelmChart,
+  step: string | undefined,
   message: string,
-  rejection: Rejection | undefined,
-): Parameters<typeof withReady>[1] {
-  if (!rejection) return ['True', 'Deployed', message];
-  const reason = rejection.ready === 'False' ? 'PlacementFailed' : 'PlacementUnknown';
-  return [rejection.ready, reason, `${message} ${rejection.message}`];
+): { readonly rolloutSteps: readonly string[] | undefined; readonly hasProgressed: boolean } {
+  const ready = conditionOf(status?.conditions, 'Ready');
+  const isWaiting = ready?.reason === 'PlacementUnknown';
+  const earlier = isWaiting ? status?.rolloutSteps : undefined;
+  const hash = step && hashOf(step).slice(0, STEP_HASH_LENGTH);
+  if (!hash || earlier?.includes(hash)) return { rolloutSteps: earlier, hasProgressed: !isWaiting };
+  // The status of 0.3.0 has no steps.
+  const hasProgressed = !isWaiting || ready.message !== message;
+  return { rolloutSteps: [...(earlier ?? []), hash].slice(-STEPS_MAX), hasProgressed };
 }
 
 export function decideChart(chart: HelmChart, facts: ChartFacts): ChartDecision {
@@ -140,10 +160,9 @@ export function decideChart(chart: HelmChart, facts: ChartFacts): ChartDecision 
       deployed?.isOurs === false
         ? ' It was not created from this spec, and stays until the spec changes.'
         : keptNote(status.keptObjects);
-    return report(readinessOfDeployed(`Revision ${revision} is deployed.${note}`, rejection), {
-      revision,
-      ...noFailures,
-    });
+    const message = `Revision ${revision} is deployed.${note}`;
+    const fields = { revision, ...noFailures };
+    return { kind: 'report', status: statusOfDeployed(chart, { message, rejection }, nowMs, fields) };
   }
   const ready = conditionOf(status.conditions, 'Ready');
   // A rollback is the usual response to a failing upgrade, and the next retry must not undo it.

@@ -12,9 +12,9 @@ import {
   hashInputs,
   isReady,
   noFailures,
-  readinessOfDeployed,
   retryDelayMs,
   statusAfterFailure,
+  statusOfDeployed,
   statusWith,
 } from './chart-decision.js';
 import { delegate, hasFinalizer, setFinalizer, writeStatus } from './chart-requests.js';
@@ -129,8 +129,7 @@ export class ChartReconciler {
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
       const { namespace } = releaseOfChart(chart);
       const rejection = await this.rejections.find(keyOfObject(chart), namespace, { secretName }, client);
-      const ready = readinessOfDeployed(message, rejection);
-      await writeStatus(current, statusWith(current, ready, clock.now(), fields), client);
+      await writeStatus(current, statusOfDeployed(current, { message, rejection }, clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);
       if (result.keptObjects) events.record(chart, 'Warning', 'DataKept', keptNote(result.keptObjects).trim());
       events.record(chart, 'Normal', 'Deployed', message);

@@ -5,8 +5,8 @@ import { assertReadable } from '../../../runtime/views/unreadable.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { isFederated, isForSites } from '../../../schemas/federation/federated-namespace.js';
-import { isHalt, isRejection } from '../../../schemas/federation/federation-report.js';
-import { type Placement, PLACEMENT_TYPE, type PlacementRelease } from '../../../schemas/federation/placement.js';
+import { isHalt, isRejection, withoutRetryNote } from '../../../schemas/federation/federation-report.js';
+import { type PendingObject, type Placement, PLACEMENT_TYPE, type PlacementRelease } from '../../../schemas/federation/placement.js';
 import { listReleaseObjects } from '../../../schemas/helm/release-objects.js';
 import { keyOf, type KubeObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import type { Revision } from './release-history.js';
@@ -16,6 +16,8 @@ export interface Rejection {
   /** Unknown while an answer is missing. */
   readonly ready: 'False' | 'Unknown';
   readonly message: string;
+  /** Identifies how far the rollout has come, without the errors that members retry. Unset if that is unknown. */
+  readonly step?: string;
   /** Set if no watched change will end it. */
   readonly retryMs?: number;
 }
@@ -52,13 +54,18 @@ const releasesView: ViewSpec<PlacementReleases> = {
   indexes: { namespace: ({ namespace }) => [namespace] },
 };
 
-function rejectionIn({ name, releases }: PlacementReleases, recordUid: string | undefined): Rejection | undefined {
+/** Only the message of `Progressing` describes the rollout. Others quote errors, which may differ at each attempt. */
+export const stepOf = ({ object, reason, message }: PendingObject): string =>
+  `${object} ${reason === 'Progressing' ? withoutRetryNote(message) : reason}`;
+
+function rejectionIn({ name, namespace, releases }: PlacementReleases, recordUid: string | undefined): Rejection | undefined {
   const release = releases.find((one) => one.recordUid === recordUid);
   if (!release) return { ready: 'Unknown', message: `The Placement ${name} does not report this revision yet.` };
   const { pending } = release;
   if (!pending) return undefined;
   const hasFailed = isRejection(pending) || isHalt(pending) || pending.reason === 'RolloutFailed';
-  return { ready: hasFailed ? 'False' : 'Unknown', message: `${pending.object}: ${pending.message}` };
+  const step = `${namespace}/${name} ${stepOf(pending)}`;
+  return { ready: hasFailed ? 'False' : 'Unknown', message: `${pending.object}: ${pending.message}`, step };
 }
 
 const worstOf = (all: readonly (Rejection | undefined)[]): Rejection | undefined =>

@@ -1,4 +1,6 @@
 import test from 'ava';
+import { stepOf } from '../../../../../features/helm/controller/member-rejections.js';
+import { formatRetryNote } from '../../../../../schemas/federation/federation-report.js';
 import {
   type ChartFacts,
   decideChart,
@@ -124,14 +126,26 @@ test('a failure and a missing dependency are problems, and a suspension is not',
   t.deepEqual(causes(chartOf({}, { suspend: true }), {}), []);
 });
 
+function waitFor(chart: HelmChart, message: string, nowMs: number, reason = 'Progressing'): HelmChart {
+  const rejection = { ready: 'Unknown', message, step: stepOf({ object: 'Deployment/web', reason, message }) } as const;
+  const decision = decide(chart, { revisions: history('deployed'), rejection, nowMs });
+  return { ...chart, status: decision.kind === 'report' ? decision.status : undefined } as HelmChart;
+}
+const sinceOf = ({ status }: HelmChart) => status?.conditions?.[0]?.lastTransitionTime;
+
 test('the wait for members starts again when the rollout reaches others, and only then', (t) => {
-  const waitFor = (chart: HelmChart, message: string, nowMs: number): HelmChart => {
-    const rejection = { ready: 'Unknown', message } as const;
-    const decision = decide(chart, { revisions: history('deployed'), rejection, nowMs });
-    return { ...chart, status: decision.kind === 'report' ? decision.status : undefined } as HelmChart;
-  };
-  const sinceOf = ({ status }: HelmChart) => status?.conditions?.[0]?.lastTransitionTime;
   const first = waitFor(applied, 'waiting for canary', NOW_MS);
   t.is(sinceOf(waitFor(first, 'waiting for canary', NOW_MS + 60_000)), sinceOf(first));
   t.not(sinceOf(waitFor(first, 'waiting for east', NOW_MS + 60_000)), sinceOf(first));
+});
+
+test('neither a retried error nor a return to an earlier step is progress', (t) => {
+  const first = waitFor(applied, 'waiting for east', NOW_MS);
+  const retried = waitFor(first, `waiting for east${formatRetryNote('east', 'port 40001; reset')}`, NOW_MS + 1_000);
+  t.is(sinceOf(retried), sinceOf(first));
+  t.regex(retried.status!.conditions![0]!.message, /port 40001/);
+
+  const lasting = waitFor(retried, 'an error persists: port 40002', NOW_MS + 2_000, 'ApplyRetrying');
+  const again = waitFor(lasting, 'an error persists: port 40003', NOW_MS + 3_000, 'ApplyRetrying');
+  t.is(sinceOf(waitFor(again, 'waiting for east', NOW_MS + 4_000)), sinceOf(lasting));
 });
