@@ -6,6 +6,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { hashOf, uniqueName } from '../../schemas/stacks/object-names.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import type { Manifest } from '../convert/conversion.js';
+import { claimsHelmTrust } from './forged-objects.js';
 import { type History, type Revision, REVISIONS_MAX } from './revisions.js';
 import type { StackApi } from './stack-api.js';
 import { idOf } from './stack-objects.js';
@@ -132,7 +133,7 @@ export class HistoryStore {
   /** Returns the name of a copy of a Secret or ConfigMap, which depends on its content. */
   async copy({ metadata, ...content }: Manifest): Promise<string> {
     // The content comes from a revision, which any user who may write Secrets can forge.
-    if (!['Secret', 'ConfigMap'].includes(content.kind))
+    if (!['Secret', 'ConfigMap'].includes(content.kind) || claimsHelmTrust({ ...content, metadata }))
       throw new Error(`cannot copy ${content.kind} ${metadata.name}: the history of stack ${this.stack} is damaged`);
     const name = `${metadata.name}.${hashOf(JSON.stringify([content['data'], content['binaryData']]), 10)}`;
     if (!this.objects.has(`${content.kind}/${name}`)) await this.#apply({ ...content, metadata: { name, labels: {} } });

@@ -2,6 +2,7 @@
 import type { Container, KubeObject } from '../../schemas/meta/object.js';
 import { anonymousClaimName, hashOf } from '../../schemas/stacks/object-names.js';
 import type { Manifest } from '../convert/conversion.js';
+import { claimsHelmTrust } from './forged-objects.js';
 import { type Change, changesFor, type History, type Revision, servicesOf, without } from './revisions.js';
 import { CLAIM, type Kind, STACK_KINDS } from './stack-api.js';
 import { belongsTo, idOf, isExternal, isWorkload, serviceOf } from './stack-objects.js';
@@ -138,6 +139,7 @@ function checkChange(stack: string, { id, service, before, isCollected }: Change
   // A user who may write Secrets can forge a revision, and must not get more than a stack's objects from it.
   if (idOf(before) !== id || before.kind === CLAIM || !STACK_KINDS.includes(before.kind as Kind))
     throw refuse(`the record of ${id} is damaged`);
+  if (claimsHelmTrust(before)) throw refuse(`${id} is a record of a Helm release`);
   if (live.has(id) && !belongsTo(stack, live.get(id)!)) throw refuse(`${id} does not belong to this stack`);
   if (isCollected) throw refuse(`the earlier build of service ${service} has been deleted`);
   for (const { persistentVolumeClaim: claim } of (isWorkload(before) && templateOf(before).spec!.volumes) || [])

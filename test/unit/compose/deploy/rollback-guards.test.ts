@@ -5,7 +5,7 @@ import { HistoryStore } from '../../../../compose/deploy/history-store.js';
 import { withDeployment } from '../../../../compose/deploy/revisions.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { checkKeptData, type RollbackRun } from '../../../../compose/deploy/roll-back-stack.js';
-import type { RollbackPlan } from '../../../../compose/deploy/rollback-plan.js';
+import { planRollback, type RollbackPlan } from '../../../../compose/deploy/rollback-plan.js';
 import { StackApi } from '../../../../compose/deploy/stack-api.js';
 import { lockName } from '../../../../compose/deploy/stack-lock.js';
 import { labelsOfStack, stackAnnotations, stackLabels, toLabelValue } from '../../../../schemas/stacks/stack-labels.js';
@@ -41,6 +41,21 @@ test('only Secrets and ConfigMaps are copied from a revision', async (t) => {
   );
   await t.throwsAsync(store.copy({ apiVersion: 'v1', kind: 'Node', metadata }), { message: /damaged/ });
   await t.notThrowsAsync(store.copy({ apiVersion: 'v1', kind: 'Secret', metadata }));
+  const record = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, name: 'sh.helm.release.v1.shop.v2' } };
+  await t.throwsAsync(store.copy(record), { message: /damaged/ });
+});
+
+test("a rollback does not make its caller the writer of a Helm release's record", (t) => {
+  const rollBackTo = (own: { name?: string; labels?: object; annotations?: object }) => {
+    const before = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, ...own } };
+    const changes = [{ id: `Secret/${before.metadata.name}`, service: 'web', before }];
+    return planRollback('shop', [{ number: 1, deployedAt: '2026-01-01T00:00:00Z', changes }] as never, []);
+  };
+  t.is(rollBackTo({}).restored.length, 1);
+  const message = /is a record of a Helm release/;
+  t.throws(() => rollBackTo({ name: 'sh.helm.release.v1.shop.v2' }), { message });
+  t.throws(() => rollBackTo({ labels: { owner: 'helm' } }), { message });
+  t.throws(() => rollBackTo({ annotations: { 'helm.troupe.dev/writers': 'accept' } }), { message });
 });
 
 test('the history ends at a damaged revision, but not at an interrupted save', async (t) => {
