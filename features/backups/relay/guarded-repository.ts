@@ -28,11 +28,16 @@ const FILE_BYTES_MAX = 4 * 1024 ** 3;
 const SNAPSHOTS_MAX = 16;
 /** restic holds one, and two while it renews that. A killed restic leaves its own behind. */
 const LOCKS_MAX = 16;
+/** restic's packs and indexes are larger, except for the last ones of an attempt and one index every ten minutes. */
+const FULL_FILE_BYTES_MIN = 1024 ** 2;
+/** Keeps a job from using up the target's inodes, or making the index too long to list, with next to no data. */
+const PARTIAL_FILES_MAX = 500;
 
 export class GuardedRepository {
   /** The names of those that this job has added. */
   readonly #snapshots = new Set<string>();
   readonly #locks = new Set<string>();
+  readonly #partialFiles = new Set<string>();
   /** Changes that depend on what exists run one after another. */
   #latest: Promise<unknown> = Promise.resolve();
   #mayAdd: boolean;
@@ -77,6 +82,7 @@ export class GuardedRepository {
       const content = await buffer(checked);
       return this.#inTurn(() => this.#addSmall(file, content, signal));
     }
+    if (size < FULL_FILE_BYTES_MIN) note(this.#partialFiles, file, PARTIAL_FILES_MAX, 'small packs and indexes');
     if (await this.#has(file, size, signal)) for await (const _ of checked);
     else await this.files.write(pathOf(file), { size, sha256: file.name, chunks: checked }, signal);
   }
@@ -137,8 +143,8 @@ export class GuardedRepository {
 
 export const refusal = (cause: string): RelayError => new RelayError(403, `refused by the control plane: ${cause}`);
 
-function note(names: Set<string>, { type, name }: RepositoryFile, countMax: number): void {
-  if (names.size >= countMax) throw refusal(`a job can have at most ${countMax} ${type}`);
+function note(names: Set<string>, { type, name }: RepositoryFile, countMax: number, what: string = type): void {
+  if (names.size >= countMax) throw refusal(`a job can have at most ${countMax} ${what}`);
   names.add(name);
 }
 

@@ -85,6 +85,15 @@ test('a worker cannot delete or replace a file, add a key or a false file, or le
   t.deepEqual(objects, before);
 });
 
+test('a job can add only a limited number of small packs and indexes', async (t) => {
+  const { objects, before, send } = await aJob(t);
+  const add = (type: string, content: string) => send('POST', fileOf(type, content), content);
+  for (let count = 0; count < 500; count++) await add(count % 2 === 0 ? 'data' : 'index', `junk ${count}`);
+  t.deepEqual([await add('data', 'more'), await add('index', 'more')], ['403', '403']);
+  t.is(objects.size, before.size + 500);
+  t.is(await add('data', 'full'.repeat(1024 ** 2)), '200');
+});
+
 test('a download can write nothing', async (t) => {
   const { objects, before, send } = await aJob(t, false);
   t.is(await send('GET', `${OWN}/config`), '206 old');
