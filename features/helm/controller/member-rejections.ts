@@ -64,8 +64,9 @@ function rejectionIn({ name, namespace, releases }: PlacementReleases, recordUid
   const { pending } = release;
   if (!pending) return undefined;
   const hasFailed = isRejection(pending) || isHalt(pending) || pending.reason === 'RolloutFailed';
-  const step = `${namespace}/${name} ${stepOf(pending)}`;
-  return { ready: hasFailed ? 'False' : 'Unknown', message: `${pending.object}: ${pending.message}`, step };
+  const message = `${pending.object}: ${pending.message}`;
+  if (hasFailed) return { ready: 'False', message };
+  return { ready: 'Unknown', message, step: `${namespace}/${name} ${stepOf(pending)}` };
 }
 
 const worstOf = (all: readonly (Rejection | undefined)[]): Rejection | undefined =>
