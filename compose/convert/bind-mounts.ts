@@ -55,7 +55,7 @@ function optionsOf({ service, notices }: ServiceScope, mount: Mount, path: KeyPa
   const isShared = propagation.endsWith('shared');
   if (isShared && !service.privileged)
     notices.warn('mount-option', path, `${propagation}, which needs privileged: true,`);
-  if (recursive === 'disabled') notices.warn('mount-option', path, 'recursive: disabled');
+  if (recursive === 'disabled') notices.refuse('restriction', path, 'recursive: disabled');
   if (isShared || propagation.endsWith('slave'))
     return { mountPropagation: isShared && service.privileged ? 'Bidirectional' : 'HostToContainer' };
   if (!mount.read_only || recursive === 'writable') return {};

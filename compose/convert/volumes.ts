@@ -29,13 +29,18 @@ function planExternal({ facts, notices }: ServiceScope, key: string, { name }: V
   return { path, volume: { persistentVolumeClaim: { claimName } }, fill: true };
 }
 
+/** Without these, the share's traffic would be readable, or its files could do more than the author allows. */
+const isProtection = (option: string): boolean =>
+  /^(?:sec=(?!sys$|none$)|xprtsec=(?!none$)|no(?:exec|suid|dev|symfollow)$)/.test(option);
+
 function planWithOptions(scope: ServiceScope, key: string, volume: Volume, path: KeyPath): PlannedMount | undefined {
   const { notices } = scope;
   const optionsPath = ['volumes', key, 'driver_opts'];
   const { type = '', device = '', o = '', ...unknown } = volume.driver_opts ?? {};
   const options = o.split(',').filter((option) => option && option !== 'rw');
   const ignore = (rest: readonly string[]) => {
-    const names = [...rest.filter((option) => option !== 'ro'), ...Object.keys(unknown)];
+    for (const option of rest.filter(isProtection)) notices.refuse('restriction', optionsPath, `the option ${option}`);
+    const names = [...rest.filter((option) => option !== 'ro' && !isProtection(option)), ...Object.keys(unknown)];
     for (const name of names) notices.warn('mount-option', optionsPath, name.split('=')[0]);
   };
   const mountOptions = { readOnly: options.includes('ro') || undefined };

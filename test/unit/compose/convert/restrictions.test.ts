@@ -86,3 +86,14 @@ test('a pre_start step of a privileged service is not privileged', async (t) => 
   const pod = await podFor('privileged: true, pre_start: [{command: a}]');
   t.falsy(pod.spec.initContainers![0]!.securityContext?.privileged);
 });
+
+test('a mount option that protects something is refused instead of ignored', async (t) => {
+  const refusalsFor = async (text: string) => (await convert(text)).refusals.map(({ code }) => code);
+  const share = (options: string) =>
+    web('volumes: [share:/n]', `volumes: {share: {driver_opts: {type: nfs, o: "addr=nas,${options}", device: ":/e"}}}`);
+  for (const option of ['sec=krb5p', 'xprtsec=tls', 'noexec', 'nosuid'])
+    t.deepEqual(await refusalsFor(share(option)), ['restriction'], option);
+  t.deepEqual(await refusalsFor(share('sec=sys,nolock,soft')), []);
+  const bind = web('volumes: [{type: bind, source: /srv, target: /srv, bind: {recursive: disabled}}]');
+  t.deepEqual(await refusalsFor(bind), ['restriction']);
+});
