@@ -67,3 +67,17 @@ real('troupe sites reports a node through a host restart and an outage, to users
   await until(report, (node) => node?.pendingPods === 2);
   t.regex(await sites('shop'), new RegExp(`^${nodeName} .* 2 pods`, 'm'));
 });
+
+real('a labeled node is reserved while its Site does not exist', async (t) => {
+  const cluster = await ClusterProcesses.start({ hosts: 1 });
+  t.teardown(() => cluster.stop());
+  const { kubectl } = cluster;
+  const taints = () => kubectl.ok('get nodes -o jsonpath={.items[*].spec.taints[*].key}');
+  const untilReserved = (isReserved: boolean) => until(taints, (keys) => keys.includes('reserved-site') === isReserved);
+  await kubectl.ok('label nodes --all troupe.dev/site=shop');
+  t.regex(await untilReserved(true), /troupe\.dev\/reserved-site/);
+  await kubectl.apply({ ...site(60), spec: { reserved: false } });
+  await untilReserved(false);
+  await kubectl.ok('delete site shop');
+  await untilReserved(true);
+});

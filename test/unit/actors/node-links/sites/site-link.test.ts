@@ -33,12 +33,9 @@ test('an agent follows its site label, also if the message about it is lost', as
   await stage.until(() => site.settings === undefined, 130_000);
 });
 
-test('a node whose Site does not exist is reserved', async (t) => {
-  const stage = await startLinkStage();
-  const taints = () => stage.node('node-a')!.spec?.taints ?? [];
-  await setMetadata(stage, { labels: { [SITE_LABEL]: 'shop' } });
-  await stage.until(() => taints().length > 0, 5_000);
-  t.deepEqual(taints(), [{ key: RESERVED_TAINT, value: 'shop', effect: 'NoSchedule' }]);
+test('a node whose Site does not exist is reserved from its registration on', async (t) => {
+  const stage = await startLinkStage({ machineSites: { 'node-a': 'shop' } });
+  t.deepEqual(stage.node('node-a')!.spec?.taints, [{ key: RESERVED_TAINT, value: 'shop', effect: 'NoSchedule' }]);
 });
 
 test('an agent can neither set nor remove its site label, nor confirm a lease by registering', async (t) => {
