@@ -165,7 +165,15 @@ export class PodFeed {
     if (pods.length === 0 && removed.length === 0) return;
     this.#position.move(revision);
     // If the changes are too large for the bus, the next heartbeat reveals the gap.
-    const changed = { storeGeneration, after, revision, pods, removed, token: this.self.token, ...this.#announcePolicies() };
+    const changed = {
+      storeGeneration,
+      after,
+      revision,
+      pods,
+      removed,
+      token: this.self.token,
+      ...this.#announcePolicies(),
+    };
     tryItem('pod-feed', `nodes/${this.self.name}`, () => this.#publish({ changed }));
   }
 

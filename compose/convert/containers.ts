@@ -128,7 +128,11 @@ export function initContainers(scope: ServiceScope, main: PlannedContainer): Pla
     };
     return {
       container,
-      options: { user: user.named, ulimits: main.options.ulimits, fillVolumes: hasOwnImage ? undefined : main.options.fillVolumes },
+      options: {
+        user: user.named,
+        ulimits: main.options.ulimits,
+        fillVolumes: hasOwnImage ? undefined : main.options.fillVolumes,
+      },
       secret,
     };
   });

@@ -1,7 +1,14 @@
 /** Keeps a service's new domain from opening it: the domain gets the access rules of the others with its first write. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
-import { type Annotations, accessRulesIn, areSameRules, countRules, findWeakeningRule, includesRules } from './access-rules.js';
+import {
+  type Annotations,
+  accessRulesIn,
+  areSameRules,
+  countRules,
+  findWeakeningRule,
+  includesRules,
+} from './access-rules.js';
 import { addKeptAnnotations, type KeptDomain, keptNameOf, listKeptDomains } from './kept-annotations.js';
 import type { Doubt } from './other-projects.js';
 import type { Step } from './plan-step.js';

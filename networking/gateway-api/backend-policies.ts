@@ -86,7 +86,10 @@ export class BackendPolicies {
   }
 }
 
-function validatePolicy({ validation, options }: PolicyItem, { pem, flaw }: ResolvedCaBundle): ConditionCause | undefined {
+function validatePolicy(
+  { validation, options }: PolicyItem,
+  { pem, flaw }: ResolvedCaBundle,
+): ConditionCause | undefined {
   const { hostname, wellKnownCACertificates: wellKnown } = validation;
   if (!isHostName(hostname)) return { reason: 'Invalid', message: 'validation.hostname is not a valid hostname' };
   if (wellKnown && wellKnown !== 'System')
@@ -112,12 +115,7 @@ function findMissingPort(
   );
 }
 
-function conditionsOf({
-  isConflicted,
-  invalid,
-  missingTarget,
-  authorities: { flaw },
-}: Policy): GatewayCondition[] {
+function conditionsOf({ isConflicted, invalid, missingTarget, authorities: { flaw } }: Policy): GatewayCondition[] {
   const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has the same target' };
   const unresolved = flaw && {
     reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',

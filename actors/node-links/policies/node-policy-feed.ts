@@ -3,7 +3,13 @@ import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { FeedDifference, FeedSnapshot } from '../../../schemas/messages/node-link-feeds.js';
-import { memberItem, NO_POLICIES, type PolicyItem, policyFeed, ruleItems } from '../../../networking/policies/policy-feed.js';
+import {
+  memberItem,
+  NO_POLICIES,
+  type PolicyItem,
+  policyFeed,
+  ruleItems,
+} from '../../../networking/policies/policy-feed.js';
 import type { NodeRules } from '../../../networking/policies/node-rules.js';
 import { type FeedPage, pagesOf } from '../feeds/feed-pages.js';
 import { FeedPosition } from '../feeds/feed-position.js';

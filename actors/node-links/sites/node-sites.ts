@@ -1,6 +1,13 @@
 /** Knows each node's site and its settings in one process. Sites are loaded only once a node is in one. */
 import type { ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { SITE_LABEL, SITE_TYPE, missingSiteSettings, type Site, type SiteSettings, siteSettings } from '../../../schemas/sites/site.js';
+import {
+  SITE_LABEL,
+  SITE_TYPE,
+  missingSiteSettings,
+  type Site,
+  type SiteSettings,
+  siteSettings,
+} from '../../../schemas/sites/site.js';
 import { type ChangedEntries, followType, loadOnce } from '../feeds/follow-type.js';
 
 type Listener = (node: string) => void;

@@ -6,7 +6,12 @@ import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { isFederated, isForSites } from '../../../schemas/federation/federated-namespace.js';
 import { isHalt, isRejection, withoutRetryNote } from '../../../schemas/federation/federation-report.js';
-import { type PendingObject, type Placement, PLACEMENT_TYPE, type PlacementRelease } from '../../../schemas/federation/placement.js';
+import {
+  type PendingObject,
+  type Placement,
+  PLACEMENT_TYPE,
+  type PlacementRelease,
+} from '../../../schemas/federation/placement.js';
 import { listReleaseObjects } from '../../../schemas/helm/release-objects.js';
 import { keyOf, type KubeObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import type { Revision } from './release-history.js';
@@ -58,7 +63,10 @@ const releasesView: ViewSpec<PlacementReleases> = {
 export const stepOf = ({ object, reason, message }: PendingObject): string =>
   `${object} ${reason === 'Progressing' ? withoutRetryNote(message) : reason}`;
 
-function rejectionIn({ name, namespace, releases }: PlacementReleases, recordUid: string | undefined): Rejection | undefined {
+function rejectionIn(
+  { name, namespace, releases }: PlacementReleases,
+  recordUid: string | undefined,
+): Rejection | undefined {
   const release = releases.find((one) => one.recordUid === recordUid);
   if (!release) return { ready: 'Unknown', message: `The Placement ${name} does not report this revision yet.` };
   const { pending } = release;

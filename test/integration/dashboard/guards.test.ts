@@ -165,7 +165,7 @@ test.serial('revoking a role ends the open watches, logs and terminals that need
   t.is((await socket.errorOf(4)).code, 403);
 });
 
-test.serial("a browser logs in although the link is not on its command line", async (t) => {
+test.serial('a browser logs in although the link is not on its command line', async (t) => {
   const [browser, record] = ['browser', 'browser.json'].map((name) => path.join(troupe.dataDirectory, name));
   const script = `const url = process.argv[2];
     fetch(url, { redirect: 'manual' }).then(({ headers }) =>

@@ -49,7 +49,11 @@ test("a rollback does not make its caller the writer of a Helm release's record"
   const rollBackTo = (own: { name?: string; labels?: object; annotations?: object }) => {
     const before = { apiVersion: 'v1', kind: 'Secret', metadata: { ...metadata, ...own } };
     const changes = [{ id: `Secret/${before.metadata.name}`, service: 'web', before }];
-    return planRollback('shop', [{ number: 1, deployedAt: '2026-01-01T00:00:00Z', changes, unproven: [] }] as never, []);
+    return planRollback(
+      'shop',
+      [{ number: 1, deployedAt: '2026-01-01T00:00:00Z', changes, unproven: [] }] as never,
+      [],
+    );
   };
   t.is(rollBackTo({}).restored.length, 1);
   const message = /is a record of a Helm release/;

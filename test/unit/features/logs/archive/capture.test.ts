@@ -4,7 +4,8 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  statSync, symlinkSync,
+  statSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
