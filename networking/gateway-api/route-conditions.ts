@@ -16,7 +16,7 @@ export const conditionUnless = (type: string, cause: ConditionCause | undefined,
 });
 
 /** The message for settings that are accepted but have no effect; empty if there are none. */
-export const describeIgnored = (fields: readonly string[]): string =>
+const describeIgnored = (fields: readonly string[]): string =>
   fields.length > 0 ? `not supported and ignored: ${list(fields)}` : '';
 
 /** A route is accepted if at least one of its rules is served. */

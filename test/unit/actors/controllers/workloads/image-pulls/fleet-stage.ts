@@ -9,7 +9,8 @@ import { bootstrapObjects } from '../../../../../../schemas/kinds/core/bootstrap
 import { conditionOf } from '../../../../../../schemas/meta/conditions.js';
 import type { KubeObject, Node, Pod } from '../../../../../../schemas/meta/object.js';
 import { PRE_PULL_FEATURE, PULLED_CONDITION } from '../../../../../../schemas/sites/image-pulls.js';
-import { SITE_LABEL, siteSettings } from '../../../../../../schemas/sites/site.js';
+import { RESERVED_TAINT } from '../../../../../../schemas/sites/reservation.js';
+import { missingSiteSettings, SITE_LABEL } from '../../../../../../schemas/sites/site.js';
 import { actorTypes, ClusterActors } from '../../../../../../server/wiring/cluster-actors.js';
 import { ClusterControllers } from '../../../../../../server/wiring/cluster-controllers.js';
 import { frontProxy, inertCa } from '../../../../../../simulator/cluster/stand-ins.js';
@@ -111,13 +112,14 @@ export async function startFleet(t: { teardown(fn: () => unknown): void }, optio
       const { agent } = machine;
       void fleet.restartAgent(name);
       while (machine.agent === agent) await Promise.resolve();
-      machine.agent.site.receive({ site: siteSettings(name) });
+      machine.agent.site.receive({ site: missingSiteSettings(name) });
     },
     /** Creates the workload `web` with one pod on each node, and returns a function that changes its pod spec. */
     async deploy(kind: string, spec: object = {}) {
       const [type, labels] = [`${kind.toLowerCase()}s.apps`, { app: 'web' }];
       const containers = [{ name: 'app', image: OLD, ports: [{ containerPort: 80, hostPort: 80 }] }];
-      const template = { metadata: { labels }, spec: { containers } };
+      const tolerations = [{ key: RESERVED_TAINT, operator: 'Exists' }];
+      const template = { metadata: { labels }, spec: { containers, tolerations } };
       const replicas = kind === 'DaemonSet' ? {} : { replicas: options.nodes.length };
       await client.create(type, {
         apiVersion: 'apps/v1',
