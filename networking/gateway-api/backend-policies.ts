@@ -9,7 +9,8 @@ import {
   type PolicyItem,
 } from '../../schemas/messages/gateway-objects.js';
 import { byAge, type GatewaySources, namespaceOf } from './gateway-sources.js';
-import { conditionUnless, describeIgnored } from './route-conditions.js';
+import { conditionUnless } from './route-conditions.js';
+import { rejectTlsOptions } from './tls-options.js';
 import { type ResolvedCaBundle, resolveCaBundle } from './ca-bundle-refs.js';
 
 export interface PolicyStatus {
@@ -85,12 +86,15 @@ export class BackendPolicies {
   }
 }
 
-function validatePolicy({ validation }: PolicyItem, { pem, flaw }: ResolvedCaBundle): ConditionCause | undefined {
+function validatePolicy(
+  { validation, options }: PolicyItem,
+  { pem, flaw }: ResolvedCaBundle,
+): ConditionCause | undefined {
   const { hostname, wellKnownCACertificates: wellKnown } = validation;
   if (!isHostName(hostname)) return { reason: 'Invalid', message: 'validation.hostname is not a valid hostname' };
   if (wellKnown && wellKnown !== 'System')
     return { reason: 'Invalid', message: `wellKnownCACertificates ${wellKnown} is not supported; use System` };
-  if (pem || wellKnown) return undefined;
+  if (pem || wellKnown) return rejectTlsOptions('spec.options', options, 'Invalid');
   return { reason: 'NoValidCACertificate', message: flaw?.message ?? 'the policy specifies no CA certificate' };
 }
 
@@ -111,21 +115,14 @@ function findMissingPort(
   );
 }
 
-function conditionsOf({
-  item,
-  isConflicted,
-  invalid,
-  missingTarget,
-  authorities: { flaw },
-}: Policy): GatewayCondition[] {
+function conditionsOf({ isConflicted, invalid, missingTarget, authorities: { flaw } }: Policy): GatewayCondition[] {
   const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has the same target' };
   const unresolved = flaw && {
     reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',
     message: flaw.message,
   };
-  const ignored = describeIgnored(Object.keys(item.options ?? {}).map((name) => `spec.options[${name}]`));
   return [
-    conditionUnless('Accepted', isConflicted ? conflict : (invalid ?? missingTarget), ignored),
+    conditionUnless('Accepted', isConflicted ? conflict : (invalid ?? missingTarget)),
     conditionUnless('ResolvedRefs', unresolved),
   ];
 }
