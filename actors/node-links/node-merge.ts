@@ -6,6 +6,7 @@ import {
   isProtectedFromAgents,
   REFUSED_LABELS_ANNOTATION,
 } from '../../schemas/kinds/core/node-labels.js';
+import { ROUTES_CONDITION } from '../../networking/proxy/failing-routes.js';
 import { POD_ENCRYPTION_CONDITION } from '../../schemas/addresses/pod-encryption.js';
 import { internalAddressOf } from '../../schemas/kinds/core/node-address.js';
 import { DUPLICATE_MACHINE } from '../../schemas/messages/node-identity.js';
@@ -27,6 +28,7 @@ const OPTIONAL_CONDITIONS = [
   SITE_ADDRESS_CONDITION,
   POD_ENCRYPTION_CONDITION,
   SECRETS_CONDITION,
+  ROUTES_CONDITION,
 ];
 
 type Resources = NonNullable<Node['status']>['capacity'];

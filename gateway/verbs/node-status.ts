@@ -2,6 +2,7 @@
  * GET nodes/network and nodes/edge, Troupe extensions that report a node's Service rules and ingress routes. Unlike
  * nodes/proxy, they reach only one path of the agent. The responses are plain JSON without a kind.
  */
+import { PROBED_POOLS_MAX } from '../../networking/proxy/ingress-proxy-status.js';
 import { BadRequestError, StatusError, TimeoutError } from '../../schemas/errors.js';
 import type { ApiResponse, ResponseSink } from '../api-request.js';
 import { NotImplementedError } from '../http-errors.js';
@@ -25,7 +26,12 @@ export function readNodeNetwork(call: ResourceCall): Promise<ApiResponse> {
 }
 
 export function readNodeEdge(call: ResourceCall): Promise<ApiResponse> {
-  return readStatus(call, '/edge', 'does not run the ingress proxy');
+  const probe = call.query.get('probe') ?? '';
+  const pools = probe.split(',');
+  if (pools.length > PROBED_POOLS_MAX || pools.some((id) => id.length > NAME_LENGTH_MAX))
+    throw new BadRequestError(`probe must name at most ${PROBED_POOLS_MAX} pools of up to ${NAME_LENGTH_MAX} characters`);
+  const query = probe ? `?${new URLSearchParams({ probe }).toString()}` : '';
+  return readStatus(call, `/edge${query}`, 'does not run the ingress proxy');
 }
 
 const unavailable = (message: string): StatusError => new StatusError(503, 'ServiceUnavailable', message);

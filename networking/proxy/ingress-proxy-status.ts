@@ -1,4 +1,6 @@
 /** The status that a node's ingress proxy reports to operators. It contains no private keys. */
+import type { ProbedEndpoint } from '../services/network-status.js';
+import type { FailingRoute } from './failing-routes.js';
 import type { RoutingWarning } from './routing-plan.js';
 import type { RoutingTable } from './routing-table.js';
 
@@ -16,7 +18,14 @@ export interface IngressProxyStatus extends Pick<RoutingTable, 'listeners' | 'po
   /** Why the last update failed. If the proxy is running, it still serves the previous configuration. */
   readonly problem?: string | undefined;
   readonly changedAt?: string | undefined;
+  /** The rules whose requests mostly fail, by rule id. Agents of 0.3.0 report neither this nor `tried`. */
+  readonly failing?: Readonly<Record<string, FailingRoute>> | undefined;
+  /** The results of connections to the endpoints of the pools that the query names, by pool id. */
+  readonly tried?: Readonly<Record<string, readonly ProbedEndpoint[]>> | undefined;
 }
+
+/** A rule of the Gateway API has at most this many backends. */
+export const PROBED_POOLS_MAX = 16;
 
 export interface UnavailableAddress {
   readonly place: string;

@@ -20,13 +20,14 @@ interface ProxyState {
   readonly refused: readonly string[];
   readonly problem: string | undefined;
   readonly changedMs: number | undefined;
+  readonly failing?: IngressProxyStatus['failing'];
 }
 
 export function buildIngressProxyStatus(
   { listeners, pools, certificates }: RoutingTable,
   state: ProxyState,
 ): IngressProxyStatus {
-  const { node, taken, notes, refused, problem, changedMs } = state;
+  const { node, taken, notes, refused, problem, changedMs, failing } = state;
   const isOpen = (address: string) => !taken.some((entry) => entry.place === address);
   return {
     node,
@@ -37,6 +38,7 @@ export function buildIngressProxyStatus(
     notes,
     refused,
     problem,
+    failing,
     changedAt: changedMs === undefined ? undefined : formatTime(changedMs),
     listeners: withoutPasswords(listeners),
     pools,

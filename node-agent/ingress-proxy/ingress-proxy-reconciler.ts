@@ -30,6 +30,10 @@ import { GatewaySubscriptions } from './gateway-subscriptions.js';
 import { listeningEndpoints } from './listening-endpoints.js';
 import { RequestLog } from './requests/request-log.js';
 import { countRequests, requestMetrics } from './requests/request-metrics.js';
+import { RouteMonitor } from './requests/route-monitor.js';
+import { probeEndpoints } from '../network/probe-endpoints.js';
+import type { FailingRoute } from '../../networking/proxy/failing-routes.js';
+import type { ProbedEndpoint } from '../../networking/services/network-status.js';
 import { isRenewalDue, ownCertificate, ownUser } from './own-identity.js';
 import { ReadConfig } from './read-config.js';
 import { certificateExpiries, buildIngressProxyStatus } from './build-status.js';
@@ -50,6 +54,7 @@ export class IngressProxyReconciler {
   readonly #caBundles: ReadConfig<ConfigMap, ParsedCaBundle>;
   readonly #gateways: GatewaySubscriptions;
   readonly requests: RequestLog;
+  readonly #monitor: RouteMonitor;
   #driver: ProxyDriver | undefined;
   #ownCertificate: string | undefined;
   #plan: RoutingPlan | undefined;
@@ -94,7 +99,8 @@ export class IngressProxyReconciler {
     const { ends } = this.#feeds;
     this.#slicesOf = new SlicesByService(() => ends.items);
     for (const key of ends.items.keys()) this.#slicesOf.update(key); // The feed may already have items.
-    this.requests = new RequestLog(deps.directory, deps.requestLog);
+    this.#monitor = new RouteMonitor(deps.clock, deps.ports, () => report(this.#state()));
+    this.requests = new RequestLog(deps.directory, deps.requestLog, (request) => this.#monitor.record(request));
     this.#secrets = new ReadConfig(ingressSecrets, ({ data }) => parseSecret(data));
     this.#caBundles = new ReadConfig(ingressCaBundles, ({ data }) => readCaBundle(data));
     this.#gateways = new GatewaySubscriptions(feeds, () => this.#replan());
@@ -154,7 +160,25 @@ export class IngressProxyReconciler {
       refused: this.#refused,
       problem: this.#problem,
       changedMs: this.#changedMs,
+      failing: Object.fromEntries(this.#monitor.failing),
     });
+  }
+
+  /** By rule id. */
+  get failingRoutes(): ReadonlyMap<string, FailingRoute> {
+    return this.#monitor.failing;
+  }
+
+  /** Connects to the endpoints that get new clients, by pool id. It sends no request. */
+  async probePools(ids: readonly string[]): Promise<Record<string, ProbedEndpoint[]>> {
+    const { pools } = this.#table;
+    const probes = ids
+      .filter((id) => Object.hasOwn(pools, id))
+      .map(async (id) => {
+        const ends = pools[id]!.ends.filter(({ isLeaving }) => !isLeaving);
+        return [id, await probeEndpoints([{ protocol: 'TCP', ends }])] as const;
+      });
+    return Object.fromEntries(await Promise.all(probes));
   }
 
   metrics(): string {
@@ -173,6 +197,7 @@ export class IngressProxyReconciler {
     await this.#round;
     this.#driver?.stop();
     await this.requests.stop();
+    this.#monitor.stop();
   }
 
   #replan(): void {
@@ -210,6 +235,7 @@ export class IngressProxyReconciler {
       await this.#serve(table);
       if (table.listeners !== this.#table.listeners) this.#isServedName = servedNames(table);
       this.#table = table;
+      this.#monitor.setTable(table);
       this.#tableSource = { plan: this.#plan, zone };
       this.#problem = undefined;
       this.#changedMs = clock.now();

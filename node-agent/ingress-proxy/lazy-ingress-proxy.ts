@@ -8,6 +8,7 @@ import {
   type NodeIngressProxy,
   type IngressProxyCondition,
 } from '../../networking/proxy/node-condition.js';
+import { toRoutesCondition } from '../../networking/proxy/failing-routes.js';
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/ingress-feeds.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
@@ -64,6 +65,7 @@ export class LazyIngressProxy {
   #podsAddress: string | undefined;
   #siteAddress: string | undefined;
   #condition: IngressProxyCondition | undefined;
+  #routesCondition: IngressProxyCondition | undefined;
 
   /** `isLeft` is true if HAProxy may still be running from an earlier start. */
   constructor(
@@ -150,8 +152,17 @@ export class LazyIngressProxy {
     return this.#condition;
   }
 
-  /** Undefined until the proxy has started. */
-  readonly status = async (): Promise<IngressProxyStatus | undefined> => (await this.#follower)?.getStatus();
+  /** The Node condition about failing requests; undefined until the proxy has started. */
+  get routesCondition(): IngressProxyCondition | undefined {
+    return this.#routesCondition;
+  }
+
+  /** Undefined until the proxy has started. It connects to the endpoints of `probedPools`. */
+  readonly status = async (probedPools: readonly string[] = []): Promise<IngressProxyStatus | undefined> => {
+    const follower = await this.#follower;
+    if (!follower || probedPools.length === 0) return follower?.getStatus();
+    return { ...follower.getStatus(), tried: await follower.probePools(probedPools) };
+  };
 
   /** Prometheus metrics; empty until the proxy has started. */
   readonly metrics = (): string => this.#opened?.metrics() ?? '';
@@ -182,8 +193,11 @@ export class LazyIngressProxy {
 
   #setCondition(ingressProxy: NodeIngressProxy | undefined, agent: IngressProxyAgent): void {
     const condition = ingressProxy && toIngressProxyCondition(ingressProxy);
-    if (condition?.message === this.#condition?.message) return;
+    const routesCondition = toRoutesCondition([...(this.#opened?.failingRoutes.values() ?? [])]);
+    if (condition?.message === this.#condition?.message && routesCondition.message === this.#routesCondition?.message)
+      return;
     this.#condition = condition;
+    this.#routesCondition = routesCondition;
     agent.statusChanged();
   }
 }

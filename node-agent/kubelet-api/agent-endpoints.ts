@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGzip } from 'node:zlib';
+import { PROBED_POOLS_MAX } from '../../networking/proxy/ingress-proxy-status.js';
 import type { BusStream } from '../../bus/stream.js';
 import { toDuplex } from '../../bus/stream-duplex.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -124,7 +125,7 @@ export class AgentEndpoints {
       case '/network':
         return this.#network(searchParams, response);
       case '/edge':
-        return sendStatus(response, await this.deps.reports?.ingressProxy?.());
+        return sendStatus(response, await this.deps.reports?.ingressProxy?.(searchParams.get('probe')?.split(',', PROBED_POOLS_MAX)));
       case '/edge/requests':
         return this.#edgeRequests(searchParams, response);
       default:

@@ -8,7 +8,7 @@ const ANSWER_MS = 1_000;
 const ENDPOINTS_MAX = 20;
 
 /** Probes only TCP, because UDP gives no sign of whether a packet was received. */
-export function probeEndpoints(frontends: readonly Frontend[]): Promise<ProbedEndpoint[]> {
+export function probeEndpoints(frontends: readonly Pick<Frontend, 'protocol' | 'ends'>[]): Promise<ProbedEndpoint[]> {
   const all = frontends.filter(({ protocol }) => protocol === 'TCP').flatMap((frontend) => [...frontend.ends]);
   const endpoints = new Map(all.map((end) => [`${end.address} ${end.port}`, end]));
   return Promise.all([...endpoints.values()].slice(0, ENDPOINTS_MAX).map(probeEndpoint));

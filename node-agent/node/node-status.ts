@@ -1,4 +1,5 @@
 /** Builds a machine's Node object and status, with the kubelet's reasons and messages. Pure. */
+import { ROUTES_CONDITION } from '../../networking/proxy/failing-routes.js';
 import { INGRESS_PROXY_CONDITION, type IngressProxyCondition } from '../../networking/proxy/node-condition.js';
 import { POD_ENCRYPTION_CONDITION, type PodEncryptionCondition } from '../../schemas/addresses/pod-encryption.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
@@ -49,6 +50,7 @@ export interface NodeOptions {
   readonly network?: () => NetworkCondition;
   /** Returns the ingress proxy's condition, or undefined while no proxy is needed. */
   readonly ingressProxyCondition?: () => IngressProxyCondition | undefined;
+  readonly routesCondition?: () => IngressProxyCondition | undefined;
   readonly secretsOnDisk?: () => SecretsOnDisk | undefined;
   /** Returns the result of the last data path test, or undefined before the first. */
   readonly dataPathCondition?: () => DataPathCondition | undefined;
@@ -221,12 +223,13 @@ function conditionsOf(
   info: RuntimeInfo | undefined,
   down: string | undefined,
   observed: readonly ConditionTuple[],
-  { network, ingressProxyCondition, dataPathCondition, encryptionCondition, secretsOnDisk }: NodeOptions,
+  { network, ingressProxyCondition, routesCondition, dataPathCondition, encryptionCondition, secretsOnDisk }: NodeOptions,
   before: readonly Condition[],
   nowMs: number,
 ): Condition[] {
   const networkStatus = network?.();
   const served = ingressProxyCondition?.();
+  const routes = routesCondition?.();
   const tested = dataPathCondition?.();
   const encrypted = encryptionCondition?.();
   const ready: ConditionTuple = down
@@ -249,6 +252,7 @@ function conditionsOf(
     ...(served
       ? [[INGRESS_PROXY_CONDITION, served.status, served.reason, served.message] satisfies ConditionTuple]
       : []),
+    ...(routes ? [[ROUTES_CONDITION, routes.status, routes.reason, routes.message] satisfies ConditionTuple] : []),
     ...(tested ? [[DATA_PATH_CONDITION, tested.status, tested.reason, tested.message] satisfies ConditionTuple] : []),
     ...(encrypted
       ? [[POD_ENCRYPTION_CONDITION, encrypted.status, encrypted.reason, encrypted.message] satisfies ConditionTuple]

@@ -29,8 +29,8 @@ export interface NodeReports {
   readonly network?: ((question: NetworkQuery) => Promise<NetworkStatus | undefined>) | undefined;
   /** Runs the data path test. */
   readonly testDataPath?: (() => Promise<DataPathReport>) | undefined;
-  /** The status of the ingress proxy. */
-  readonly ingressProxy?: (() => Promise<IngressProxyStatus | undefined>) | undefined;
+  /** The status of the ingress proxy, with the results of connections to the endpoints of `probedPools`. */
+  readonly ingressProxy?: ((probedPools?: readonly string[]) => Promise<IngressProxyStatus | undefined>) | undefined;
   /** The ingress proxy's metrics, in Prometheus format. */
   readonly edgeMetrics?: (() => string) | undefined;
   /** The ingress proxy's request counts for the rules of `Kind/namespace/name`; undefined if it has no such rule. */

@@ -199,6 +199,7 @@ export async function startRealMachine(
     network: () =>
       (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered, hostPorts?.lost, conflicts),
     ingressProxyCondition: () => ingressProxy.condition,
+    routesCondition: () => ingressProxy.routesCondition,
     dataPathCondition: () => address.problem ?? dataPath?.monitor.condition,
     encryptionCondition: () => network?.encryptionCondition,
     secretsOnDisk: () => volumes.secretsOnDisk,

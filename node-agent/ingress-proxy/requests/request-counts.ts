@@ -1,6 +1,6 @@
 /** Request counts and durations for each rule, since this agent started. */
 import { STATUS_CODES } from 'node:http';
-import { readRequest } from './request-line.js';
+import { readRequest, type SeenRequest } from './request-line.js';
 
 /** The upper bounds of the histogram buckets, in seconds: the defaults of Prometheus' client libraries. */
 export const BOUNDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
@@ -25,6 +25,8 @@ export class RequestCounts {
   readonly answers = new Map<string, number>();
   readonly times = new Map<string, RuleTimes>();
 
+  constructor(private readonly onRequest?: (request: SeenRequest) => void) {}
+
   record(lines: string): void {
     for (let at = 0; at < lines.length;) {
       const end = lines.indexOf('\n', at);
@@ -42,6 +44,7 @@ export class RequestCounts {
   #recordLine(line: string): void {
     const request = readRequest(line);
     if (!request) return;
+    this.onRequest?.(request);
     const { rule, method, status, bytes, seconds } = request;
     const key = `${rule} ${METHODS.includes(method) ? method : 'OTHER'} ${shownStatus(status)}`;
     const before = this.answers.get(key);

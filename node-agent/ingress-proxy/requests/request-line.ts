@@ -12,13 +12,19 @@ export interface SeenRequest {
   readonly status: string;
   readonly bytes: number;
   readonly seconds: number;
+  /** The endpoint that was tried last. Undefined if the proxy answered without one. */
+  readonly server: string | undefined;
+  /** HAProxy's termination state, such as `SC`. It is `--` for a complete response. */
+  readonly termination: string;
 }
 
-const parts = /^\S+ - - \[[^\]]*\] "([A-Z]*)(?:[^"A-Z][^"]*)?" (\d+) (\d+) .* (-?\d+) (\S+) \S+ \S+$/;
+const parts = /^\S+ - - \[[^\]]*\] "([A-Z]*)(?:[^"A-Z][^"]*)?" (\d+) (\d+) .* (-?\d+) (\S+) (\S+) (\S+)$/;
+const NO_SERVER = '<NOSRV>';
 
 /** Returns undefined for a line that is not a complete request. */
 export function readRequest(line: string): SeenRequest | undefined {
-  const [, method = '', status = '', bytes, ms, rule = ''] = parts.exec(line) ?? [];
+  const [, method = '', status = '', bytes, ms, rule = '', name, termination = ''] = parts.exec(line) ?? [];
   if (!method) return undefined;
-  return { rule, method, status, bytes: Number(bytes), seconds: Math.max(0, Number(ms)) / 1_000 };
+  const server = name === NO_SERVER ? undefined : name;
+  return { rule, method, status, bytes: Number(bytes), seconds: Math.max(0, Number(ms)) / 1_000, server, termination };
 }

@@ -2,6 +2,7 @@
 import { open } from 'node:fs/promises';
 import { RequestPipe } from './request-pipe.js';
 import { RequestCounts } from './request-counts.js';
+import type { SeenRequest } from './request-line.js';
 
 /** The log's destination. It accepts complete lines, and bounds its own size on disk. */
 export interface LogDestination {
@@ -14,7 +15,7 @@ const OWN_LINES = /^Proxy .* stopped .*\n/gm;
 const TAIL_BYTES_MAX = 1_000_000;
 
 export class RequestLog {
-  readonly counts = new RequestCounts();
+  readonly counts: RequestCounts;
   readonly #pipe: RequestPipe;
   #writer: ReturnType<LogDestination['open']> | undefined;
 
@@ -22,7 +23,9 @@ export class RequestLog {
   constructor(
     directory: string,
     private readonly destination: LogDestination,
+    onRequest: (request: SeenRequest) => void,
   ) {
+    this.counts = new RequestCounts(onRequest);
     this.#pipe = new RequestPipe(directory, (lines) => void this.#take(lines));
   }
 
