@@ -1,9 +1,11 @@
 /** Whether a Service can reach a pod, and if not, why. Pure. */
 import type { EndpointSlice } from '../schemas/kinds/networking/endpoint-slice.js';
-import type { KubeObject, Pod, Service } from '../schemas/meta/object.js';
+import { conditionOf } from '../schemas/meta/conditions.js';
+import type { Condition, KubeObject, Pod, Service } from '../schemas/meta/object.js';
 import { isTerminalPhase } from '../schemas/meta/pod-phase.js';
 import { parseTime } from '../schemas/meta/time.js';
 import { type Assessment, unknownBecause } from './assessment.js';
+import { assessPod } from './pod-health.js';
 
 export type ServicePort = NonNullable<NonNullable<Service['spec']>['ports']>[number];
 
@@ -19,6 +21,7 @@ export type ServiceReason =
   | 'PodsNotCreated'
   | 'NoPodReady'
   | 'PortNotNamed'
+  | 'SiteOffline'
   | 'EndpointsOutdated';
 
 export interface ServiceEvidence {
@@ -28,6 +31,8 @@ export interface ServiceEvidence {
   readonly pods: readonly Pod[];
   /** The workloads whose pods it would select. They matter only if it selects no pod. */
   readonly workloads?: readonly KubeObject[] | undefined;
+  /** The nodes of sites that do not reach the control plane. Their pods probably still serve their site. */
+  readonly offlineNodes?: ReadonlySet<string> | undefined;
   readonly nowMs: number;
 }
 
@@ -43,24 +48,20 @@ const START_MS_MAX = 600_000;
 const WARM_UP_MS = 45_000;
 /** Conditions have whole seconds, and a pod's first one may be written just after its containers have started. */
 const CONDITION_LAG_MS = 2_000;
-const NORMAL_WAITS: readonly string[] = ['ContainerCreating', 'PodInitializing'];
 
-/**
- * Counts the endpoints that are not terminating. `portNames` are those of the Service's ports that matter: an endpoint
- * is ready only if it has one of them. Without any, as for a headless Service, ports are not considered.
- */
-export function countEndpoints(slices: readonly EndpointSlice[], portNames: readonly string[]): EndpointCount {
-  const hasPort = ({ ports }: EndpointSlice): boolean =>
-    portNames.length === 0 || (ports ?? []).some(({ name, port }) => port && portNames.includes(name ?? ''));
+/** Counts the endpoints that have the port and are not terminating. Without `portName`, all of them count. */
+function countEndpoints(slices: readonly EndpointSlice[], portName: string | undefined): EndpointCount {
+  const relevant = slices.filter((slice) => portName === undefined || portNamesOf(slice).includes(portName));
   // A dual-stack Service lists each pod once per address family.
-  const families = Map.groupBy(slices, ({ addressType }) => addressType).values();
-  let [ready, total] = [0, 0];
-  for (const family of families) {
-    ready = Math.max(ready, family.filter(hasPort).flatMap(endpointsOf).filter(isReadyEndpoint).length);
-    total = Math.max(total, family.flatMap(endpointsOf).length);
-  }
+  const families = Array.from(Map.groupBy(relevant, ({ addressType }) => addressType).values(), (family) =>
+    family.flatMap(endpointsOf),
+  );
+  const ready = Math.max(0, ...families.map((endpoints) => endpoints.filter(isReadyEndpoint).length));
+  const total = Math.max(0, ...families.map(({ length }) => length));
   return { serving: ready === 0 ? 'none' : ready < total ? 'some' : 'all', ready, total };
 }
+
+const portNamesOf = ({ ports }: EndpointSlice): string[] => (ports ?? []).flatMap(({ name, port }) => (port ? (name ?? '') : []));
 
 type Endpoint = NonNullable<EndpointSlice['endpoints']>[number];
 
@@ -70,10 +71,12 @@ const endpointsOf = ({ endpoints }: EndpointSlice): readonly Endpoint[] =>
 
 const isReadyEndpoint = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
 
-/** The count of the Service's worst port. */
-export function countServiceEndpoints(service: Service, slices: readonly EndpointSlice[]): EndpointCount {
-  const counts = (service.spec?.ports ?? []).map(({ name }) => countEndpoints(slices, [name ?? '']));
-  return counts.toSorted((a, b) => a.ready - b.ready)[0] ?? countEndpoints(slices, []);
+/** The count of the worst port of a Service that has `portCount` ports. If only some have endpoints, `some` serve. */
+export function countEndpointsOfPorts(slices: readonly EndpointSlice[], portCount: number): EndpointCount {
+  if (portCount === 0) return countEndpoints(slices, undefined);
+  const counts = Array.from(new Set(slices.flatMap(portNamesOf)), (name) => countEndpoints(slices, name));
+  const [worst = countEndpoints([], undefined)] = counts.toSorted((a, b) => a.ready - b.ready);
+  return worst.serving === 'all' && counts.length < portCount ? { ...worst, serving: 'some' } : worst;
 }
 
 /** Without `port`, an endpoint with any port or none counts. */
@@ -81,7 +84,7 @@ export function assessService(evidence: ServiceEvidence, port?: ServicePort): As
   const { service, slices, nowMs } = evidence;
   if (service.spec?.type === 'ExternalName') return unknownBecause('missing', 'ExternalName');
   const pods = evidence.pods.filter(({ status }) => !isTerminalPhase(status?.phase));
-  const { serving } = countEndpoints(slices, port ? [port.name ?? ''] : []);
+  const { serving } = countEndpoints(slices, port && (port.name ?? ''));
   if (serving !== 'none') {
     const rollout = isWarmingUp(pods, nowMs) ? 'progressing' : 'done';
     return { serving, rollout, evidence: 'current', reason: serving === 'all' ? 'Ready' : 'EndpointsNotReady' };
@@ -90,6 +93,8 @@ export function assessService(evidence: ServiceEvidence, port?: ServicePort): As
   if (pods.length === 0) return assessWithoutPods(evidence.workloads ?? []);
   const remaining = pods.filter(({ metadata }) => !metadata.deletionTimestamp);
   if (remaining.length === 0) return changing('Terminating');
+  if (remaining.some(({ spec }) => evidence.offlineNodes?.has(spec.nodeName ?? '')))
+    return unknownBecause('stale', 'SiteOffline');
   if (remaining.some((pod) => isStarting(pod, nowMs))) return changing('Starting');
   const ready = remaining.filter(isReadyPod);
   if (ready.length === 0) return down('NoPodReady', latestReadinessChange(remaining));
@@ -111,7 +116,9 @@ function assessWithoutPods(workloads: readonly KubeObject[]): Assessment<Service
   if (workloads.length === 0) return down('NoPodMatches');
   const active = workloads.filter(wantsPods);
   if (active.length === 0) return { ...down('ScaledDown'), serving: 'off' };
-  const failure = active.map((workload) => conditionOf(workload, 'ReplicaFailure')).find(isTrue);
+  const failure = active
+    .map(({ status }) => conditionOf<Condition>(status?.conditions, 'ReplicaFailure'))
+    .find((condition) => condition?.status === 'True');
   if (!failure) return changing('Starting');
   return { ...down('PodsNotCreated', failure.lastTransitionTime ?? undefined), message: failure.message };
 }
@@ -122,23 +129,10 @@ function wantsPods({ kind, spec, status }: KubeObject): boolean {
   return kind !== 'Job' && kind !== 'CronJob' && spec?.replicas !== 0;
 }
 
-interface Condition {
-  readonly type?: string;
-  readonly status?: string;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly lastTransitionTime?: string | null;
-}
-
-const conditionOf = ({ status }: KubeObject, type: string): Condition | undefined =>
-  (status?.conditions as readonly Condition[] | undefined)?.find((condition) => condition.type === type);
-
-const isTrue = (condition: Condition | undefined): boolean => condition?.status === 'True';
-
-const isReadyPod = (pod: Pod): boolean => isTrue(conditionOf(pod, 'Ready'));
+const isReadyPod = (pod: Pod): boolean => assessPod(pod).serving === 'all';
 
 const readinessChangeOf = (pod: Pod): string =>
-  conditionOf(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp ?? '';
+  conditionOf(pod.status?.conditions, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp ?? '';
 
 const latestReadinessChange = (pods: readonly Pod[]): string | undefined => pods.map(readinessChangeOf).sort().at(-1);
 
@@ -149,13 +143,9 @@ function isWarmingUp(pods: readonly Pod[], nowMs: number): boolean {
 
 /** Whether the pod is on its way to its first readiness, and nothing has failed so far. */
 function isStarting(pod: Pod, nowMs: number): boolean {
-  if (isReadyPod(pod) || nowMs - parseTime(pod.metadata.creationTimestamp ?? '') > START_MS_MAX) return false;
-  if (conditionOf(pod, 'PodScheduled')?.reason === 'Unschedulable') return false;
-  const containers = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
-  const hasFailed = containers.some(
-    ({ restartCount, state }) => restartCount > 0 || !NORMAL_WAITS.includes(state?.waiting?.reason ?? NORMAL_WAITS[0]!),
-  );
-  return !hasFailed && !wasReady(pod);
+  const ageMs = nowMs - parseTime(pod.metadata.creationTimestamp);
+  const hasRestarted = pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0);
+  return assessPod(pod).rollout === 'progressing' && ageMs <= START_MS_MAX && !hasRestarted && !wasReady(pod);
 }
 
 function wasReady(pod: Pod): boolean {

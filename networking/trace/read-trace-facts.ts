@@ -8,7 +8,8 @@ import type { NetworkStatus } from '../services/network-status.js';
 import { takenPortsOf } from '../services/node-network-condition.js';
 import { type ApiReader, FORBIDDEN, ignoreCodes, NOT_FOUND, type ReadQuery } from './api-reader.js';
 import type { ServiceReference } from './service-reference.js';
-import { isSelected, type TracedPolicies, type TraceFacts } from './trace-facts.js';
+import { isSelected, type ServiceFacts, type TracedPolicies, type TraceFacts } from './trace-facts.js';
+import { readFaults } from './trace-faults.js';
 
 /** Pods that a Service does not select serve only to suggest a fix, so a sample is enough. */
 const OTHER_PODS_MAX = '1000';
@@ -21,32 +22,49 @@ const ifReadable = <T>(reader: ApiReader, response: Promise<T>): Promise<T | und
   ignoreCodes(reader, [FORBIDDEN, NOT_FOUND], response);
 
 /** `client` must be scheduled. Throws the reader's errors. */
-export async function readTraceFacts(reader: ApiReader, client: Pod, target: ServiceReference): Promise<TraceFacts> {
+export async function readTraceFacts(
+  reader: ApiReader,
+  client: Pod,
+  target: ServiceReference,
+  nowMs: number,
+): Promise<TraceFacts> {
   const [from, to] = [client.metadata.namespace ?? '', target.namespace];
   const policiesIn = (namespace: string) =>
     list<NetworkPolicy>(reader, `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`);
-  const labelSelector = `kubernetes.io/service-name=${target.name}`;
-  const [service, slices, node, ofClient, ofPods] = await Promise.all([
-    ignoreCodes(reader, [NOT_FOUND], reader.get<Service>(`/api/v1/namespaces/${to}/services/${target.name}`)),
-    list<EndpointSlice>(reader, `/apis/discovery.k8s.io/v1/namespaces/${to}/endpointslices`, { labelSelector }),
+  const [facts, node, ofClient, ofPods] = await Promise.all([
+    readServiceFacts(reader, target, nowMs),
     readNode(reader, client, `${to}/${target.name}`),
     policiesIn(from),
     from === to ? [] : policiesIn(to),
   ]);
+  const { service, pods } = facts;
   const fieldSelector = `metadata.name=${target.name}`;
   const similar = service ? [] : await ifReadable(reader, list<Service>(reader, '/api/v1/services', { fieldSelector }));
-  const pods = service ? await readPods(reader, service) : [];
   const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
+  const others = selected.filter(({ metadata }) => metadata.uid !== client.metadata.uid);
   return {
+    ...facts,
     client,
     target,
-    service,
     otherNamespaces: (similar ?? []).map(({ metadata }) => metadata.namespace ?? ''),
-    slices,
-    pods,
     ...node,
+    faults: await readFaults(reader, [client, ...others], nowMs),
     policies: await readPolicies(reader, [...ofClient, ...ofPods], [from, to], [client, ...selected]),
   };
+}
+
+/** Throws the reader's errors. */
+export async function readServiceFacts(
+  reader: ApiReader,
+  { namespace, name }: ServiceReference,
+  nowMs: number,
+): Promise<ServiceFacts> {
+  const labelSelector = `kubernetes.io/service-name=${name}`;
+  const [service, slices] = await Promise.all([
+    ignoreCodes(reader, [NOT_FOUND], reader.get<Service>(`/api/v1/namespaces/${namespace}/services/${name}`)),
+    list<EndpointSlice>(reader, `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`, { labelSelector }),
+  ]);
+  return { service, slices, pods: service ? await readPods(reader, service) : [], nowMs };
 }
 
 async function readPods(reader: ApiReader, { metadata, spec }: Service): Promise<readonly Pod[]> {

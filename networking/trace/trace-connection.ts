@@ -3,12 +3,15 @@ import type { EndpointSlice } from '../../schemas/kinds/networking/endpoint-slic
 import type { Service } from '../../schemas/meta/object.js';
 import type { ServiceEndpoint } from '../services/choose-endpoints.js';
 import type { Frontend } from '../services/frontends.js';
+import { REFUSED, SILENT } from './failure-text.js';
 import { explainMissingEndpoints } from './missing-endpoints.js';
 import { type PolicySteps, policySteps } from './policy-steps.js';
-import { endpointText, type TraceFacts } from './trace-facts.js';
+import { endpointText, isSelected, type ServiceFacts, type TraceFacts } from './trace-facts.js';
+import type { ServiceReference } from './service-reference.js';
+import { explainFaults, isBlocked } from './trace-faults.js';
 
 export interface Step {
-  readonly about: 'name' | 'port' | 'pods' | 'rule' | 'egress' | 'ingress' | 'answer';
+  readonly about: 'name' | 'port' | 'pods' | 'rule' | 'egress' | 'ingress' | 'answer' | 'fault';
   readonly says: string;
   /** The result of each rule of the NetworkPolicies that apply. */
   readonly rules?: readonly string[];
@@ -49,6 +52,30 @@ const [finish, prepend] = [
 ];
 
 export function traceConnection(facts: TraceFacts): Trace {
+  const trace = traceName(facts);
+  const { faults = [], client, service } = facts;
+  const fault = explainFaults(faults);
+  if (!fault) return trace;
+  const backends = facts.pods.filter(({ metadata }) => isSelected(service, metadata.labels));
+  const isCutOff = isBlocked(faults, client) || (backends.length > 0 && backends.every((pod) => isBlocked(faults, pod)));
+  const step: Step = { about: 'fault', ...fault };
+  const mayConnect = trace.outcome === 'connects' || trace.outcome === 'may connect';
+  // The fault explains a probe without a response, and a probe that a frozen pod's kernel accepts proves nothing.
+  const isExplained = ({ about, remedy }: Step) => about === 'answer' && (remedy ? remedy === SILENT.remedy : isCutOff);
+  const steps = [...trace.steps.filter((one) => !isExplained(one)), step];
+  return { steps, outcome: !mayConnect ? trace.outcome : isCutOff ? 'no answer' : 'may connect' };
+}
+
+/** What is known without a client. Returns undefined if the Service does not exist or has a ready endpoint. */
+export function traceEndpoints(facts: ServiceFacts, target: ServiceReference): Trace | undefined {
+  const missing = explainMissingEndpoints(facts, portOf(facts.service?.spec?.ports ?? [], target));
+  return missing && finish(facts.service?.spec?.clusterIP === 'None' ? 'name not found' : 'refused', missing);
+}
+
+const portOf = (ports: readonly Port[], { port: wanted }: ServiceReference): Port | undefined =>
+  wanted === undefined ? ports[0] : ports.find(({ name, port }) => String(port) === wanted || name === wanted);
+
+function traceName(facts: TraceFacts): Trace {
   const { target, service } = facts;
   const name = `${target.name}.${target.namespace}`;
   if (!service) return finish('name not found', missingService(facts));
@@ -119,10 +146,10 @@ function headlessTarget(facts: TraceFacts): Target | undefined {
 
 function readyEndpoints(
   { slices }: TraceFacts,
-  portOf: (slice: EndpointSlice) => SlicePort | undefined,
+  slicePortOf: (slice: EndpointSlice) => SlicePort | undefined,
 ): Target | undefined {
   const ends = slices.flatMap((slice) => {
-    const { port, protocol = 'TCP' } = portOf(slice) ?? {};
+    const { port, protocol = 'TCP' } = slicePortOf(slice) ?? {};
     const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
     return port ? ready.flatMap(({ addresses: [address] }) => (address ? { address, port, protocol } : [])) : [];
   });
@@ -132,8 +159,7 @@ function readyEndpoints(
 function tracePort(facts: TraceFacts, service: Service): Trace {
   const { target } = facts;
   const ports = service.spec?.ports ?? [];
-  const isTargetPort = ({ name, port }: Port) => String(port) === target.port || name === target.port;
-  const port = target.port === undefined ? ports[0] : ports.find(isTargetPort);
+  const port = portOf(ports, target);
   if (!port) {
     const known = ports.map(({ name, port: number }) => (name ? `${number} (${name})` : String(number))).join(', ');
     const says = `the Service has no port ${target.port}`;
@@ -234,10 +260,7 @@ function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedT
     return finish('connects', { about: 'answer', says: "every pod responds to the node's probe" });
   const isRefused = failed.every(({ outcome }) => outcome === 'refuses');
   const names = failed.map((end) => endpointText(facts, end)).join(', ');
-  const says = `${names}: ${isRefused ? 'nothing listens on that port' : 'no response'}`;
-  const remedy = isRefused
-    ? 'targetPort must be the port that the container listens on, and it must listen on all addresses, not only 127.0.0.1'
-    : 'the container may be hanging, or a firewall on the node may be dropping the traffic';
+  const { says, remedy } = isRefused ? REFUSED : SILENT;
   const outcome = failed.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
-  return finish(outcome, { about: 'answer', says, remedy });
+  return finish(outcome, { about: 'answer', says: `${names}: ${says}`, remedy });
 }

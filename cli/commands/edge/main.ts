@@ -10,7 +10,7 @@ import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js'
 import { readerOf } from '../../../client/trace-reader.js';
 import { printAnswer } from '../../output/print-answer.js';
 import { formatProxyStatus } from './status-view.js';
-import { traceUrl } from '../../../networking/trace/trace-url.js';
+import { runUrlTrace } from '../../../networking/trace/run-url-trace.js';
 
 export interface IngressProxyOptions extends ConnectOptions {
   readonly node?: string;
@@ -23,7 +23,7 @@ const NOT_RUNNING =
 /** Throws a one-line Error that includes the fix. */
 export async function showIngressProxy(options: IngressProxyOptions): Promise<void> {
   await printAnswer(options, async (client) => {
-    const status = await fetchProxyStatus(client, options.node);
+    const status = (await fetchProxyStatus(client, options.node)) ?? failAsNotRunning();
     return { status, lines: formatProxyStatus(status, Date.now()) };
   });
 }
@@ -35,12 +35,12 @@ export async function showIngressLog(options: IngressProxyOptions & { readonly t
     const lines = await queryNodes(client, options.node, async (path) =>
       text(await client.open('GET', `${path}/proxy/edge/requests`, { query: { tailLines: options.tail } })),
     );
-    const requests = lines.split('\n').slice(0, -1);
+    const requests = (lines ?? failAsNotRunning()).split('\n').slice(0, -1);
     return { status: requests, lines: requests.length > 0 ? requests : ['No requests yet.'] };
   });
 }
 
-/** Sets the exit code to 1 if the request would not reach a pod. */
+/** Sets the exit code to 1 if the request may fail. */
 export async function traceIngressUrl(
   urlText: string,
   options: IngressProxyOptions & { readonly request: string },
@@ -48,21 +48,23 @@ export async function traceIngressUrl(
   const url = URL.parse(/^https?:\/\//.test(urlText) ? urlText : `http://${urlText}`);
   if (!url) throw new Error(`${urlText} is not a valid URL, such as http://web.example/api`);
   await printAnswer(options, async (client) => {
-    const trace = traceUrl(await fetchProxyStatus(client, options.node), url, options.request.toUpperCase());
-    if (trace.steps.some(({ remedy }) => remedy)) process.exitCode = 1;
+    const question = { url, method: options.request.toUpperCase(), nowMs: Date.now() };
+    const status = await fetchProxyStatus(client, options.node);
+    const trace = (await runUrlTrace(readerOf(client), status, question)) ?? failAsNotRunning();
+    if (trace.serving === 'none' || trace.serving === 'some') process.exitCode = 1;
     return { status: trace, lines: [...trace.steps.flatMap(stepLines), trace.outcome] };
   });
 }
 
-const fetchProxyStatus = (client: ClusterClient, node: string | undefined): Promise<IngressProxyStatus> =>
+const fetchProxyStatus = (client: ClusterClient, node: string | undefined): Promise<IngressProxyStatus | undefined> =>
   queryNodes(client, node, (path) => readerOf(client).get<IngressProxyStatus>(`${path}/edge`));
 
-/** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. */
+/** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. Undefined if none does. */
 async function queryNodes<Reported>(
   client: ClusterClient,
   node: string | undefined,
   ask: (nodePath: string) => Promise<Reported>,
-): Promise<Reported> {
+): Promise<Reported | undefined> {
   const items = await client.list('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
   if (node !== undefined && !names.includes(node)) throw new Error(`node ${node} not found`);
@@ -70,5 +72,9 @@ async function queryNodes<Reported>(
     const status = await ignoreCodes(readerOf(client), [NOT_FOUND], ask(`/api/v1/nodes/${encodeURIComponent(name)}`));
     if (status !== undefined) return status;
   }
+  return undefined;
+}
+
+function failAsNotRunning(): never {
   throw new Error(NOT_RUNNING);
 }

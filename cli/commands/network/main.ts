@@ -51,7 +51,7 @@ export async function traceNetwork(podName: string, service: string, options: Ne
     );
     if (!pod) throw new Error(`pod ${name} not found in namespace ${namespace}; use -n to select another namespace`);
     if (!pod.spec?.nodeName) throw new Error(`pod ${name} is not scheduled yet; troupe explain-placement shows why`);
-    const trace = traceConnection(await readTraceFacts(reader, pod, reference));
+    const trace = traceConnection(await readTraceFacts(reader, pod, reference, Date.now()));
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
     return { status: trace, lines: traceLines(trace) };
   });

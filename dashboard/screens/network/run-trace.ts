@@ -1,11 +1,12 @@
 /** Runs the traces of `troupe network trace` and `troupe ingress-proxy trace` in the browser. */
+import type { Serving } from '../../../health/assessment.js';
 import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy-status.js';
 import { ingressProxyOf } from '../../../networking/proxy/node-condition.js';
 import { type ApiReader, ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
-import { readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
-import { parseServiceReference } from '../../../networking/trace/service-reference.js';
-import { outcomeTexts, type Step, traceConnection } from '../../../networking/trace/trace-connection.js';
-import { traceUrl } from '../../../networking/trace/trace-url.js';
+import { readServiceFacts, readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
+import { runUrlTrace } from '../../../networking/trace/run-url-trace.js';
+import { parseServiceReference, type ServiceReference } from '../../../networking/trace/service-reference.js';
+import { outcomeTexts, type Step, traceConnection, traceEndpoints } from '../../../networking/trace/trace-connection.js';
 import { type Node, type Pod, splitKey } from '../../../schemas/meta/object.js';
 import { ApiError } from '../../api/api-error.js';
 import { request, withQuery } from '../../api/request.js';
@@ -30,6 +31,14 @@ const reader: ApiReader = {
   codeOf: (error) => (error instanceof ApiError ? error.code : undefined),
 };
 
+const URL_TONES: Readonly<Record<Serving, Tone>> = {
+  all: 'ok',
+  some: 'warning',
+  none: 'error',
+  off: 'neutral',
+  unknown: 'neutral',
+};
+
 const fails = (steps: readonly TraceStep[]): boolean => steps.some(({ remedy }) => remedy);
 
 /** `from` is `NAMESPACE/POD`. Without it, a running pod of the Service's namespace is used. Throws one line. */
@@ -39,8 +48,9 @@ export async function traceFromPod(from: string, to: string): Promise<TraceResul
   const pod = name
     ? await reader.get<Pod>(resourcePath(resources.pods, namespace ?? target.namespace, name))
     : await findClient(target.namespace);
+  if (!pod) return traceWithoutClient(target);
   if (!pod.spec.nodeName) throw new Error(`Pod ${pod.metadata.name} has no node yet. The map shows why.`);
-  const { steps, outcome } = traceConnection(await readTraceFacts(reader, pod, target));
+  const { steps, outcome } = traceConnection(await readTraceFacts(reader, pod, target, Date.now()));
   const service = `${target.name}.${target.namespace}${target.port ? `:${target.port}` : ''}`;
   const source = {
     about: 'client',
@@ -54,28 +64,41 @@ export async function traceFromPod(from: string, to: string): Promise<TraceResul
   };
 }
 
-async function findClient(namespace: string): Promise<Pod> {
+async function findClient(namespace: string): Promise<Pod | undefined> {
   const query = { fieldSelector: 'status.phase=Running', limit: '1' };
   const [pod] = (await reader.get<{ items: readonly Pod[] }>(resourcePath(resources.pods, namespace), query)).items;
-  if (!pod) throw new Error(`No pod runs in the namespace ${namespace}. Enter the pod to trace from.`);
   return pod;
 }
 
-/** Sends nothing to the URL: it is matched against a node's routes. Throws one line. */
+/** A Service without endpoints fails for every client. */
+async function traceWithoutClient(target: ServiceReference): Promise<TraceResult> {
+  const { namespace, name } = target;
+  const trace = traceEndpoints(await readServiceFacts(reader, target, Date.now()), target);
+  if (!trace) throw new Error(`No pod runs in the namespace ${namespace}. Enter the pod to trace from.`);
+  const command = `kubectl describe service ${name} -n ${namespace}`;
+  return { steps: trace.steps, outcome: outcomeTexts[trace.outcome], tone: 'error', command };
+}
+
+/** Sends nothing to the URL: a node matches it against its routes, and connects to the pods. Throws one line. */
 export async function traceFromOutside(text: string): Promise<TraceResult> {
   const absolute = /^https?:\/\//.test(text) ? text : `http://${text}`;
   if (!URL.canParse(absolute)) throw new Error(`${text} is not a valid URL, such as http://web.example/api.`);
   const url = new URL(absolute);
-  const { steps, outcome } = traceUrl(await readProxyStatus(), url, 'GET');
+  const trace = await runUrlTrace(reader, await readProxyStatus(), { url, method: 'GET', nowMs: Date.now() });
+  if (!trace)
+    throw new Error(
+      'No node runs the ingress proxy: the nodes are simulated, there is no Ingress or Gateway, or --edge is off.',
+    );
+  const { steps, outcome, serving } = trace;
   return {
     steps,
     outcome,
-    tone: fails(steps) ? 'error' : 'ok',
+    tone: URL_TONES[serving],
     command: `troupe ingress-proxy trace ${shellWord(url.href)}`,
   };
 }
 
-async function readProxyStatus(): Promise<IngressProxyStatus> {
+async function readProxyStatus(): Promise<IngressProxyStatus | undefined> {
   const { items } = await reader.get<{ items: readonly Node[] }>('/api/v1/nodes', { limit: String(NODES_MAX) });
   const isReady = ({ status }: Node) =>
     status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True');
@@ -84,7 +107,5 @@ async function readProxyStatus(): Promise<IngressProxyStatus> {
     const status = await ignoreCodes(reader, [NOT_FOUND], reader.get<IngressProxyStatus>(path));
     if (status) return status;
   }
-  throw new Error(
-    'No node runs the ingress proxy: the nodes are simulated, there is no Ingress or Gateway, or --edge is off.',
-  );
+  return undefined;
 }

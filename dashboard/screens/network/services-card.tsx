@@ -1,4 +1,5 @@
 import { type ReactElement, useState } from 'react';
+import { countEndpointsOfPorts } from '../../../health/service-health.js';
 import type { EndpointSlice } from '../../../schemas/kinds/networking/endpoint-slice.js';
 import type { WindowRow } from '../../../schemas/windows/window.js';
 import { resources } from '../../data/resource.js';
@@ -17,6 +18,7 @@ import { startTrace } from './start-trace.js';
 
 const PAGE_ROWS = 25;
 const SLICES = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices' };
+const TONES = { all: 'ok', some: 'warning', none: 'error' } as const;
 const SERVICE_LABEL = 'kubernetes.io/service-name';
 
 export function ServicesCard(): ReactElement {
@@ -43,7 +45,7 @@ export function ServicesCard(): ReactElement {
       header: 'Endpoints',
       cell: (row) =>
         slices && !slices.isTruncated && textOf(row, 'type') !== 'ExternalName' ? (
-          <Endpoints service={row} slices={slices.items} />
+          <Endpoints service={row} slices={slices.items} portCount={textOf(row, 'port(s)').match(/\//g)?.length ?? 0} />
         ) : (
           '–'
         ),
@@ -99,21 +101,23 @@ export function ServicesCard(): ReactElement {
   );
 }
 
-function Endpoints({ service, slices }: { service: WindowRow; slices: readonly EndpointSlice[] }): ReactElement {
+interface EndpointsProps {
+  readonly service: WindowRow;
+  readonly slices: readonly EndpointSlice[];
+  readonly portCount: number;
+}
+
+function Endpoints({ service, slices, portCount }: EndpointsProps): ReactElement {
   // Its endpoint is not ready while the API listens only on loopback, although nodes forward their pods' requests.
   if (service.key === 'default/kubernetes') return <Status tone="neutral">API server</Status>;
   const own = slices.filter(
     ({ metadata }) => metadata.namespace === service.namespace && metadata.labels?.[SERVICE_LABEL] === service.name,
   );
-  // A dual-stack Service lists each pod once per address family.
-  const endpoints = own
-    .flatMap((slice) => (slice.addressType === own[0]?.addressType && slice.endpoints) || [])
-    .filter(({ conditions }) => !conditions?.terminating);
-  const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false).length;
-  if (endpoints.length === 0) return <Status tone="error">No endpoints</Status>;
+  const { serving, ready, total } = countEndpointsOfPorts(own, portCount);
+  if (total === 0) return <Status tone="error">No endpoints</Status>;
   return (
-    <Status tone={ready === 0 ? 'error' : ready < endpoints.length ? 'warning' : 'ok'}>
-      {ready} of {endpoints.length} ready
+    <Status tone={TONES[serving]}>
+      {ready} of {total} ready
     </Status>
   );
 }

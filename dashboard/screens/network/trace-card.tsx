@@ -27,6 +27,8 @@ const STEP_NAMES: Readonly<Record<string, string>> = {
   name: 'DNS',
   rule: 'Node rules',
   answer: 'Probe',
+  fault: 'Chaos fault',
+  requests: 'Recent requests',
   egress: 'Egress policy',
   ingress: 'Ingress policy',
 };

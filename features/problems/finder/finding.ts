@@ -79,3 +79,7 @@ export const argumentsOf = ({ metadata: { name, namespace } }: KubeObject): stri
 
 /** Ends a message from elsewhere with a period. */
 export const sentence = (text: string | undefined): string => (text ?? '').trim().replace(/(?<=[^.!?])$/, '.');
+
+/** Turns a clause of a trace into a sentence. The name of a field or a command keeps its case. */
+export const asSentence = (clause: string): string =>
+  sentence(clause.replace(/^(?!kubectl )[a-z](?=[a-z]*[ ,])/, (first) => first.toUpperCase()));

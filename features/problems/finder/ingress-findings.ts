@@ -1,4 +1,13 @@
 /** Finds the Ingresses that cannot serve their hosts. */
+import { assessIngress } from '../../../health/route-health.js';
+import {
+  classNameOf,
+  explainUnservedIngress,
+  hasAddress,
+  ingressEvidenceOf,
+  ownClassesOf,
+  UNSERVED_REASONS,
+} from '../../../networking/trace/unserved-ingress.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import type { IIngressBackend } from '../../../schemas/api/networking-v1.js';
 import { type HostClaim, hostClaimOf, ingressSpecOf, takesHostOf } from '../../../schemas/domains/host-claims.js';
@@ -6,12 +15,15 @@ import { CLUSTER_ISSUER, ENABLE_ADVICE } from '../../../schemas/domains/issuance
 import { type KubeObject, keyOf, type Secret, type Service } from '../../../schemas/meta/object.js';
 import { stackOf } from '../../../schemas/stacks/stack-labels.js';
 import { parseCertificate } from './cluster-findings.js';
-import { type Finding, SECOND, timeOr } from './finding.js';
+import { asSentence, type Finding, type ListLookup, SECOND, timeOr } from './finding.js';
 import { isForMembers } from './member-workload-findings.js';
 
 export const INGRESSES = 'ingresses.networking.k8s.io';
 /** An Ingress is usually applied together with what it refers to. */
 const GRACE_MS = 15 * SECOND;
+/** Another controller may be installed at the same time, and must start first. */
+const OTHER_CLASS_GRACE_MS = 45 * SECOND;
+const CLASSES = 'ingressclasses.networking.k8s.io';
 /** AWS's controller reads such a backend from an annotation. */
 const NO_SERVICE_PORT = 'use-annotation';
 
@@ -95,20 +107,49 @@ function findTakenDomain(ingress: KubeObject): Finding {
   };
 }
 
-/** Another controller may serve an Ingress without a class, and then gives it an address. */
+const addressedClasses = new WeakMap<CacheEntry, string | undefined>();
+
+const addressedClassOf = ({ object }: CacheEntry): string | undefined =>
+  hasAddress(object) ? classNameOf(object) : undefined;
+
+async function findUnservedReason(ingress: KubeObject, list: ListLookup): Promise<string | undefined> {
+  const classes = (await list(CLASSES)).map(({ object }) => object);
+  const className = classNameOf(ingress);
+  if (ownClassesOf(classes).has(className)) return undefined;
+  const hasServedSibling = (await list(INGRESSES)).some(
+    (other) => addressedClasses.getOrInsertComputed(other, addressedClassOf) === className,
+  );
+  const running = (await list('pods')).filter(({ fields }) => fields?.['status.phase'] === 'Running');
+  const podLabels = running.map(({ labels }) => labels ?? {});
+  return assessIngress(ingressEvidenceOf(ingress, { classes, hasServedSibling, podLabels })).reason;
+}
+
 function findUnserved(ingress: KubeObject): Finding[] {
-  if (ingress['status']?.loadBalancer?.ingress?.length > 0) return [];
-  return [
-    {
-      reason: 'IngressNotServed',
-      sinceMs: timeOr(ingress),
-      graceMs: GRACE_MS,
-      cause: 'Nothing serves it: the cluster has no IngressClass.',
-      advice: 'Start Troupe with --edge on, or install an ingress controller.',
-      unless: async (lookup, list) =>
-        (await list('ingressclasses.networking.k8s.io')).length > 0 || isForMembers(ingress, lookup),
-    },
-  ];
+  if (hasAddress(ingress)) return [];
+  const className = classNameOf(ingress);
+  const common = { reason: 'IngressNotServed', sinceMs: timeOr(ingress) } as const;
+  const withoutClasses: Finding = {
+    ...common,
+    graceMs: GRACE_MS,
+    cause: 'Nothing serves it: the cluster has no IngressClass.',
+    advice: 'Start Troupe with --edge on, or install an ingress controller.',
+    unless: async (lookup, list) =>
+      (await list(CLASSES)).length > 0 ||
+      (await findUnservedReason(ingress, list)) === 'OtherController' ||
+      isForMembers(ingress, lookup),
+  };
+  const ofOtherClass = UNSERVED_REASONS.map((reason): Finding => {
+    const { says, remedy } = explainUnservedIngress(reason, className);
+    return {
+      ...common,
+      graceMs: OTHER_CLASS_GRACE_MS,
+      cause: `Nothing serves it: ${says}.`,
+      advice: asSentence(remedy),
+      command: 'kubectl get ingressclasses',
+      unless: async (lookup, list) => (await findUnservedReason(ingress, list)) !== reason || isForMembers(ingress, lookup),
+    };
+  });
+  return [withoutClasses, ...ofOtherClass];
 }
 
 export function findInIngress(ingress: KubeObject): Finding[] {

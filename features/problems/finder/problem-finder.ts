@@ -19,7 +19,10 @@ import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './gro
 import { reportClockOffsets } from './host-clock-reports.js';
 import { findFailingOperators } from './operator-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
+import { findFailingRoutes } from './route-findings.js';
 import { type Rule, rules } from './rules.js';
+import { findServicesWithoutPods } from './service-findings.js';
+import { ServiceSurvey } from './service-survey.js';
 import { findFullVolume } from './storage-findings.js';
 import { StoreServerReports } from './store-server-reports.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
@@ -109,6 +112,10 @@ export class ProblemFinder {
       reports.push(...(await reportsOf(scope, entry, findings, nowMs)));
     for (const [pod, finding] of [...(await findWaitingPods(scope)), ...(await findPodsOfRemovedNodes(scope, nowMs))])
       reports.push(...(await reportsOf(scope, pod, [finding], nowMs)));
+    const services = new ServiceSurvey(scope, nowMs);
+    for (const find of [findServicesWithoutPods, findFailingRoutes])
+      for (const [entry, finding] of await find(scope, services))
+        reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
     for (const [crd, finding] of await this.#unmigrated.find(scope))
       reports.push(...(await reportsOf(scope, crd, [finding], nowMs)));
     const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));

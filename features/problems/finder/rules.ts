@@ -14,6 +14,7 @@ import { findInIngress, INGRESSES } from './ingress-findings.js';
 import { findInCertificate, findInCertificateRequest, findInChallenge, findInIssuer } from './certificate-findings.js';
 import { findFailingCronJob, findShortfall, findUnstartedJob } from './member-workload-findings.js';
 import { findInPod } from './pod-findings.js';
+import { findInGatewayRoute, GATEWAY_ROUTE_TYPES } from './route-findings.js';
 import { findUnreservedSite } from './site-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
@@ -74,6 +75,7 @@ export const rules: readonly Rule[] = [
   { type: 'services', find: (service) => [...findInService(service), ...findUnservedService(service)] },
   { type: 'networkpolicies.networking.k8s.io', find: findInNetworkPolicy },
   { type: INGRESSES, find: findInIngress },
+  ...GATEWAY_ROUTE_TYPES.map((type) => ({ type, find: findInGatewayRoute })),
   { type: 'certificates.cert-manager.io', find: findInCertificate },
   { type: 'certificaterequests.cert-manager.io', find: findInCertificateRequest },
   { type: 'challenges.acme.cert-manager.io', find: findInChallenge },

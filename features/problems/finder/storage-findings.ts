@@ -6,7 +6,8 @@ import type {
   PersistentVolumeClaim,
   StorageClass,
 } from '../../../schemas/meta/object.js';
-import { type Finding, MINUTE, SECOND, sentence, timeOr } from './finding.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
+import { type Finding, type Lookup, MINUTE, SECOND, sentence, timeOr } from './finding.js';
 import { isForMembers } from './member-workload-findings.js';
 
 const FAILED_GRACE_MS = 10 * SECOND;
@@ -17,10 +18,7 @@ const FULL_FRACTION = 0.97;
 export function findInClaim(object: KubeObject): Finding[] {
   const { metadata, spec, status } = object as PersistentVolumeClaim;
   const sinceMs = timeOr(object);
-  if (status?.phase === 'Lost') {
-    const cause = `The claim's volume ${spec.volumeName} no longer exists.`;
-    return [{ reason: 'VolumeFailed', sinceMs, cause, advice: 'Restore the volume, or create a new claim.' }];
-  }
+  if (status?.phase === 'Lost') return findInLostClaim(object as PersistentVolumeClaim);
   if (status?.phase === 'Bound' || metadata.deletionTimestamp) return [];
   const pending = {
     reason: 'ClaimPending',
@@ -41,6 +39,43 @@ export function findInClaim(object: KubeObject): Finding[] {
   return [
     { ...pending, graceMs: FAILED_GRACE_MS, event: { reasons, isRequired: true } },
     { ...pending, graceMs: PROVISIONING_GRACE_MS, event: { reasons: ['ExternalProvisioning'] } },
+  ];
+}
+
+/** The first finding that applies names the cause. */
+function findInLostClaim(claim: PersistentVolumeClaim): Finding[] {
+  const { name, namespace } = claim.metadata;
+  const { volumeName } = claim.spec;
+  const common = { reason: 'VolumeFailed', sinceMs: timeOr(claim) } as const;
+  if (!volumeName) {
+    const cause = 'The claim is marked as bound, but names no volume.';
+    return [{ ...common, cause, advice: 'Create it again without the annotation pv.kubernetes.io/bind-completed.' }];
+  }
+  const volumeOf = async (lookup: Lookup) =>
+    (await lookup('persistentvolumes', volumeName)) as PersistentVolume | undefined;
+  return [
+    {
+      ...common,
+      cause: `The claim's volume ${volumeName} no longer exists.`,
+      advice: 'Restore the volume, or create a new claim.',
+      unless: async (lookup) => (await volumeOf(lookup)) !== undefined,
+    },
+    {
+      ...common,
+      cause: `The claim's volume ${volumeName} exists, but is reserved for an earlier claim of this name, as after an import.`,
+      advice: "If the volume's data belongs to this claim, remove the old UID from the volume's claimRef.",
+      command: `kubectl patch persistentvolume ${shellWord(volumeName)} -p '{"spec":{"claimRef":{"uid":null}}}'`,
+      async unless(lookup) {
+        const claimRef = (await volumeOf(lookup))?.spec.claimRef;
+        return claimRef?.name !== name || claimRef.namespace !== namespace;
+      },
+    },
+    {
+      ...common,
+      cause: `The claim's volume ${volumeName} exists, but is bound to another claim.`,
+      advice: 'Create a new claim. A volume serves only one.',
+      command: `kubectl describe persistentvolume ${shellWord(volumeName)}`,
+    },
   ];
 }
 
