@@ -95,4 +95,15 @@ export const networkChecks: readonly Check[] = [
     minutes: 7,
     short: { minutes: 2, args: ['pods'], env: { TROUPE_LOAD_SECONDS: '10' } },
   },
+  {
+    name: 'quiet-traffic',
+    about:
+      'Rollouts, scaling and drains under load raise no problem about traffic, and a wrong `targetPort` raises one within a minute (`TROUPE_QUIET_MINUTES`)',
+    run: ['test/checks/network/quiet-traffic/main.ts'],
+    programs: [...CLUSTER_PROGRAMS, 'haproxy'],
+    needs: ['root', 'dockerd'],
+    covers: ['features/problems', 'health', 'node-agent/ingress-proxy/requests'],
+    minutes: 35,
+    short: { minutes: 5, env: { TROUPE_QUIET_MINUTES: '0' } },
+  },
 ];

@@ -89,6 +89,33 @@ on("a second click on a row's Trace button traces again", async (t, cluster) => 
   t.deepEqual(await tab.accessibilityViolations(), []);
 });
 
+on('a Service whose named target port no pod has is shown without endpoints', async (t, cluster) => {
+  const spec = { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 'htpp' }] };
+  await cluster.apply({ ...aService('shop', 'misspelt'), spec });
+  await until(
+    () => cluster.get('/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io/service-name=misspelt'),
+    ({ items }) => JSON.stringify(items).includes('"ready":true'),
+  );
+  const tab = await cluster.admin();
+  await tab.go('/network');
+  const row = tab.page.getByRole('row', { name: /^misspelt/ });
+  await row.getByText(/No endpoints|ready/).waitFor();
+  t.regex(await row.innerText(), /No endpoints/);
+});
+
+on('the trace of a Service explains its Pending pods, although no pod could be the client', async (t, cluster) => {
+  await cluster.apply(aNamespace('lonely'));
+  await cluster.apply(aWorkload('lonely', 'big', { pod: TOO_LARGE }), aService('lonely', 'big'));
+  await until(
+    () => cluster.get('/api/v1/namespaces/lonely/pods'),
+    ({ items }) => items.length === 2,
+  );
+  const tab = await cluster.admin();
+  await tab.go('/network?to=big.lonely');
+  const steps = await tab.page.getByRole('list', { name: 'Steps of the trace' }).innerText();
+  t.regex(steps, /none of the 2 selected pods is ready \(big-\S+: Pending/);
+});
+
 on('a problem offers Edit only where the API accepts the change, and otherwise says what to do', async (t, cluster) => {
   const tab = await cluster.admin();
   await tab.go('/');

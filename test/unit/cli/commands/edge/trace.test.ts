@@ -30,7 +30,7 @@ const told: IngressProxyStatus = {
 };
 
 const cases: readonly (readonly [string, string, RegExp?])[] = [
-  ['http://web.localhost:8080/x?y', 'A pod serves the request.'],
+  ['http://web.localhost:8080/x?y', 'A pod may serve the request.'],
   ['http://web.localhost/', 'It fails: connection refused.', /it listens on 127.0.0.1:8080/],
   ['https://web.localhost:8443/', 'It fails: connection refused.', /--edge-ports/],
   ['http://api.example:8080/v1', 'It fails: 503.', /kubectl get endpointslices -n shop/],

@@ -2,11 +2,18 @@ import test from 'ava';
 import { traceLines } from '../../../../../cli/output/network-view.js';
 import { type Trace, traceConnection } from '../../../../../networking/trace/trace-connection.js';
 import type { TraceFacts } from '../../../../../networking/trace/trace-facts.js';
+import { faultsOf } from '../../../../../networking/trace/trace-faults.js';
+import { faultCondition } from '../../../../../schemas/chaos/active-pod-faults.js';
+import { formatNodeOutage, NODE_OUTAGE_ANNOTATION } from '../../../../../schemas/chaos/node-outage.js';
+import { FAULT_CONDITION } from '../../../../../schemas/messages/chaos.js';
+import type { Node, Pod } from '../../../../../schemas/meta/object.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
 import type { NetworkStatus, ProbedEndpoint } from '../../../../../networking/services/network-status.js';
 
+const NOW_MS = Date.UTC(2026, 0, 2);
+
 const aPod = (name: string, ip: string, { labels = { app: 'web' }, isReady = true, ports = [] as object[] } = {}) => ({
-  metadata: { name, namespace: 'shop', labels },
+  metadata: { name, namespace: 'shop', labels, uid: name, creationTimestamp: '2026-01-01T00:00:00Z' },
   spec: { nodeName: 'a', dnsPolicy: 'ClusterFirst', containers: [{ name: 'main', ports }] },
   status: {
     phase: 'Running',
@@ -49,6 +56,7 @@ const traced = (changes: object) =>
     target: { name: 'web', namespace: 'shop' },
     service,
     otherNamespaces: [],
+    nowMs: NOW_MS,
     slices: [slice],
     pods: [aPod('web-1', '10.200.0.2')],
     node: told(front),
@@ -70,6 +78,17 @@ const silentClient = { podSelector: { matchLabels: { app: 'client' } }, policyTy
 const headless = withSpec({ clusterIP: 'None', clusterIPs: ['None'] });
 const farWeb = { ...aPod('web-1', '10.200.0.2'), spec: { nodeName: 'b', containers: [] } };
 
+const web = aPod('web-1', '10.200.0.2') as unknown as Pod;
+
+function withFault(action: 'isolate' | 'freeze' | 'latency', description: string, pod = web) {
+  const condition = faultCondition([{ id: 'a', action, description, endsAtMs: NOW_MS + 50_000 }]);
+  const conditions = [{ type: FAULT_CONDITION, status: 'True', ...condition }];
+  return { faults: faultsOf({ ...pod, status: { conditions } }, undefined, NOW_MS) };
+}
+
+const outage = formatNodeOutage({ action: 'cut-off', startsAtMs: NOW_MS, endsAtMs: NOW_MS + 50_000 });
+const cutOffNode = { metadata: { annotations: { [NODE_OUTAGE_ANNOTATION]: outage } } } as unknown as Node;
+
 interface Case {
   readonly title: string;
   readonly changes: object;
@@ -80,6 +99,41 @@ interface Case {
 
 const cases: readonly Case[] = [
   { title: 'a pod that responds', changes: {}, outcome: 'connects', says: /every pod responds/ },
+  {
+    title: 'an isolated pod',
+    changes: { ...withFault('isolate', 'isolated'), node: told(front, 'is silent') },
+    outcome: 'no answer',
+    says: /a chaos fault is active: pod web-1 is isolated until 2026-01-02T00:00:50Z/,
+    remedy: /^wait, or end it with troupe chaos calm -n shop$/,
+  },
+  {
+    title: 'a frozen pod, whose kernel accepts the probe',
+    changes: withFault('freeze', 'frozen'),
+    outcome: 'no answer',
+    says: /pod web-1 is frozen/,
+    remedy: /chaos calm/,
+  },
+  {
+    title: 'an isolated client',
+    changes: withFault('isolate', 'isolated', aPod('client', '10.200.0.9') as unknown as Pod),
+    outcome: 'no answer',
+    says: /pod client is isolated/,
+    remedy: /chaos calm/,
+  },
+  {
+    title: 'a delayed pod',
+    changes: withFault('latency', 'delayed by 5ms'),
+    outcome: 'may connect',
+    says: /pod web-1 is delayed by 5ms/,
+    remedy: /chaos calm/,
+  },
+  {
+    title: 'a pod on a node that a chaos fault cuts off',
+    changes: { faults: faultsOf(web, cutOffNode, NOW_MS), node: told(front, 'is silent') },
+    outcome: 'no answer',
+    says: /node a of pod web-1 is cut off/,
+    remedy: /chaos calm$/,
+  },
   {
     title: 'a Service in another namespace',
     changes: { service: undefined, otherNamespaces: ['store'] },

@@ -2,6 +2,7 @@ import test, { type ExecutionContext } from 'ava';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { policyAnnotation } from '../../../../../networking/policies/enforcement.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
+import { builtInIngressClass } from '../../../../../schemas/kinds/networking/default-ingress-class.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { startStage } from '../../../../harness/stage/stage.js';
 
@@ -22,13 +23,14 @@ async function aCluster(t: ExecutionContext) {
   };
 }
 
-test('an Ingress is a problem until the cluster has an IngressClass', async (t) => {
+test('an Ingress is a problem until the cluster has an IngressClass that serves it', async (t) => {
   const reasonsWith = await aCluster(t);
-  const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } };
+  const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { type: 'ExternalName', externalName: 'a.example' } };
   const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
   t.deepEqual(await reasonsWith(service, { apiVersion, kind: 'Ingress', metadata, spec }), ['IngressNotServed']);
   const ingressClass = { apiVersion, kind: 'IngressClass', metadata: { name: 'other' } };
-  t.deepEqual(await reasonsWith({ ...ingressClass, spec: { controller: 'example.com/other' } }), []);
+  t.deepEqual(await reasonsWith({ ...ingressClass, spec: { controller: 'example.com/other' } }), ['IngressNotServed']);
+  t.deepEqual(await reasonsWith(builtInIngressClass(true)), []);
 });
 
 test('a NetworkPolicy is a problem once a node ignores policies', async (t) => {

@@ -7,6 +7,7 @@ import { findInPod } from '../../../../../features/problems/finder/pod-findings.
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import type { CacheEntry } from '../../../../../runtime/views/resource-cache.js';
+import { builtInIngressClass } from '../../../../../schemas/kinds/networking/default-ingress-class.js';
 import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
 import { rsaCertificate } from '../../../../harness/fixtures/rsa-certificate.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
@@ -36,11 +37,14 @@ test('Ingresses without their Service, port, host or certificate are problems, a
     { apiVersion: 'v1', kind: 'Service', metadata: named('web'), spec: { ports: [{ name: 'http', port: 80 }] } },
     { apiVersion: 'v1', kind: 'Secret', metadata: named('issued') },
     {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'IngressClass',
-      metadata: { name: 'a' },
-      spec: { controller: 'a.b/c' },
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: { ...named('web'), labels: { 'kubernetes.io/service-name': 'web' } },
+      addressType: 'IPv4',
+      ports: [{ name: 'http', port: 80 }],
+      endpoints: [{ addresses: ['10.1.0.1'] }],
     },
+    builtInIngressClass(true),
     anIngress('api', { host: 'first', path: '/api' }),
     anIngress('first', { metadata: ofStack, port: { name: 'http' } }),
     anIngress('second', { metadata: ofStack, host: 'first' }),

@@ -23,6 +23,8 @@ test('an access log line yields the rule, method, status, size and duration of a
     status: '200',
     bytes: 612,
     seconds: 0.012,
+    server: '10.1.0.1:3000',
+    termination: '--',
   });
   t.is(readRequest(line('<BADREQ>', 400, -1).trim()), undefined);
 });
