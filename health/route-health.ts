@@ -44,7 +44,8 @@ export function assessIngress(evidence: IngressEvidence): Assessment<RouteReason
   if (evidence.isOwnClass) return unknownBecause('missing', 'NoAddress');
   // Some controllers publish no address, and some serve Ingresses without a class.
   const candidates = classes.filter(
-    ({ metadata, spec }) => spec?.controller !== INGRESS_PROXY_CONTROLLER && (!className || metadata.name === className),
+    ({ metadata, spec }) =>
+      spec?.controller !== INGRESS_PROXY_CONTROLLER && (!className || metadata.name === className),
   );
   const names = [...(className ? [className] : []), ...candidates.flatMap(controllerNamesOf)];
   const mayRun = names.length > 0 && (podLabels?.some((labels) => isNamedLike(labels, names)) ?? true);

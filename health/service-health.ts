@@ -61,7 +61,8 @@ function countEndpoints(slices: readonly EndpointSlice[], portName: string | und
   return { serving: ready === 0 ? 'none' : ready < total ? 'some' : 'all', ready, total };
 }
 
-const portNamesOf = ({ ports }: EndpointSlice): string[] => (ports ?? []).flatMap(({ name, port }) => (port ? (name ?? '') : []));
+const portNamesOf = ({ ports }: EndpointSlice): string[] =>
+  (ports ?? []).flatMap(({ name, port }) => (port ? (name ?? '') : []));
 
 type Endpoint = NonNullable<EndpointSlice['endpoints']>[number];
 

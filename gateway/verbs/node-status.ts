@@ -29,7 +29,9 @@ export function readNodeEdge(call: ResourceCall): Promise<ApiResponse> {
   const probe = call.query.get('probe') ?? '';
   const pools = probe.split(',');
   if (pools.length > PROBED_POOLS_MAX || pools.some((id) => id.length > NAME_LENGTH_MAX))
-    throw new BadRequestError(`probe must name at most ${PROBED_POOLS_MAX} pools of up to ${NAME_LENGTH_MAX} characters`);
+    throw new BadRequestError(
+      `probe must name at most ${PROBED_POOLS_MAX} pools of up to ${NAME_LENGTH_MAX} characters`,
+    );
   const query = probe ? `?${new URLSearchParams({ probe }).toString()}` : '';
   return readStatus(call, `/edge${query}`, 'does not run the ingress proxy');
 }

@@ -1,5 +1,10 @@
 /** Words why a Service has no ready endpoints, and how to fix that. Pure. */
-import { assessService, describeUnreadyPod, type ServicePort, type ServiceReason } from '../../health/service-health.js';
+import {
+  assessService,
+  describeUnreadyPod,
+  type ServicePort,
+  type ServiceReason,
+} from '../../health/service-health.js';
 import { formatLabels } from '../../schemas/meta/label-selector.js';
 import type { Pod, Service } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -54,7 +59,9 @@ export function explainEndpointsGap(gap: EndpointsGap): Explanation {
 const hasEnded = ({ status }: Pod): boolean => isTerminalPhase(status?.phase);
 
 function explainUnnamedPort({ selected, port }: EndpointsGap): Explanation {
-  const names = selected.flatMap(({ spec }) => spec.containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)));
+  const names = selected.flatMap(({ spec }) =>
+    spec.containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)),
+  );
   const known = [...new Set(names.filter(Boolean))].join(', ');
   const remedy = known
     ? `the containers' ports are named ${known}`

@@ -39,7 +39,9 @@ export async function runUrlTrace(
   if (status && pools.length > 0) {
     const path = `/api/v1/nodes/${encodeURIComponent(status.node)}/edge`;
     const probed = await reader.get<IngressProxyStatus>(path, { probe: pools.join(',') });
-    const facts = await Promise.all(pools.map(async (id) => [id, await readPoolFacts(reader, probed, id, nowMs)] as const));
+    const facts = await Promise.all(
+      pools.map(async (id) => [id, await readPoolFacts(reader, probed, id, nowMs)] as const),
+    );
     return traceUrl(probed, url, method, new Map(facts));
   }
   const trace = status && traceUrl(status, url, method);

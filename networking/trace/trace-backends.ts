@@ -39,7 +39,8 @@ export function tracePool(pool: BackendPool, facts: PoolFacts): BackendTrace {
   const fault = explainFaults(faults);
   const faultSteps: UrlStep[] = fault ? [{ about: 'fault', ...fault }] : [];
   const ends = pool.ends.filter(({ isLeaving }) => !isLeaving);
-  if (ends.length === 0) return { steps: [explainEmptyPool(pool, service), ...faultSteps], serving: 'none', status: 503 };
+  if (ends.length === 0)
+    return { steps: [explainEmptyPool(pool, service), ...faultSteps], serving: 'none', status: 503 };
   const names = ends.map((end) => endpointText(service ?? NO_PODS, end));
   const routes: UrlStep = { about: 'pods', says: `${pool.source} routes to ${names.join(', ')}` };
   const isCutOff = ends.every(({ address }) => isBlocked(faults, podWith(service ?? NO_PODS, address)));
@@ -66,7 +67,10 @@ function traceAnswers({ tried = [], service }: PoolFacts): { step: UrlStep; serv
   if (failed.length === 0) return { step: { about, says: "every pod accepts the node's connection" }, serving: 'all' };
   const { says, remedy } = failed.every(({ outcome }) => outcome === 'refuses') ? REFUSED : SILENT;
   const names = failed.map((end) => endpointText(service ?? NO_PODS, end)).join(', ');
-  return { step: { about, says: `${names}: ${says}`, remedy }, serving: failed.length < tried.length ? 'some' : 'none' };
+  return {
+    step: { about, says: `${names}: ${says}`, remedy },
+    serving: failed.length < tried.length ? 'some' : 'none',
+  };
 }
 
 /** A connection that succeeds now disproves the connections that failed before. */

@@ -57,7 +57,8 @@ export function traceConnection(facts: TraceFacts): Trace {
   const fault = explainFaults(faults);
   if (!fault) return trace;
   const backends = facts.pods.filter(({ metadata }) => isSelected(service, metadata.labels));
-  const isCutOff = isBlocked(faults, client) || (backends.length > 0 && backends.every((pod) => isBlocked(faults, pod)));
+  const isCutOff =
+    isBlocked(faults, client) || (backends.length > 0 && backends.every((pod) => isBlocked(faults, pod)));
   const step: Step = { about: 'fault', ...fault };
   const mayConnect = trace.outcome === 'connects' || trace.outcome === 'may connect';
   // The fault explains a probe without a response, and a probe that a frozen pod's kernel accepts proves nothing.

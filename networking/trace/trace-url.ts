@@ -1,6 +1,12 @@
 /** Works out which rule matches a URL and why, as the node's proxy would. Pure. */
 import type { Serving } from '../../health/assessment.js';
-import type { DirectResponse, ProxyAction, ProxyListener, RedirectAction, WeightedTarget } from '../proxy/routing-table.js';
+import type {
+  DirectResponse,
+  ProxyAction,
+  ProxyListener,
+  RedirectAction,
+  WeightedTarget,
+} from '../proxy/routing-table.js';
 import type { IngressProxyStatus } from '../proxy/ingress-proxy-status.js';
 import { type MatchedRoute, findRoute } from '../proxy/find-route.js';
 import { pathText } from './route-text.js';

@@ -36,6 +36,7 @@ export function explainUnservedIngress(reason: UnservedReason, className: string
     ClassNotFound: `its IngressClass ${className} does not exist`,
     ControllerAbsent: `it has no address, and no controller of its IngressClass ${className} seems to run`,
   }[reason];
-  const remedy = "set its ingressClassName to a class that is served, such as troupe, or install its class's controller";
+  const remedy =
+    "set its ingressClassName to a class that is served, such as troupe, or install its class's controller";
   return { says, remedy };
 }

@@ -125,7 +125,10 @@ export class AgentEndpoints {
       case '/network':
         return this.#network(searchParams, response);
       case '/edge':
-        return sendStatus(response, await this.deps.reports?.ingressProxy?.(searchParams.get('probe')?.split(',', PROBED_POOLS_MAX)));
+        return sendStatus(
+          response,
+          await this.deps.reports?.ingressProxy?.(searchParams.get('probe')?.split(',', PROBED_POOLS_MAX)),
+        );
       case '/edge/requests':
         return this.#edgeRequests(searchParams, response);
       default:

@@ -223,7 +223,14 @@ function conditionsOf(
   info: RuntimeInfo | undefined,
   down: string | undefined,
   observed: readonly ConditionTuple[],
-  { network, ingressProxyCondition, routesCondition, dataPathCondition, encryptionCondition, secretsOnDisk }: NodeOptions,
+  {
+    network,
+    ingressProxyCondition,
+    routesCondition,
+    dataPathCondition,
+    encryptionCondition,
+    secretsOnDisk,
+  }: NodeOptions,
   before: readonly Condition[],
   nowMs: number,
 ): Condition[] {

@@ -6,7 +6,12 @@ import { type ApiReader, ignoreCodes, NOT_FOUND } from '../../../networking/trac
 import { readServiceFacts, readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
 import { runUrlTrace } from '../../../networking/trace/run-url-trace.js';
 import { parseServiceReference, type ServiceReference } from '../../../networking/trace/service-reference.js';
-import { outcomeTexts, type Step, traceConnection, traceEndpoints } from '../../../networking/trace/trace-connection.js';
+import {
+  outcomeTexts,
+  type Step,
+  traceConnection,
+  traceEndpoints,
+} from '../../../networking/trace/trace-connection.js';
 import { type Node, type Pod, splitKey } from '../../../schemas/meta/object.js';
 import { ApiError } from '../../api/api-error.js';
 import { request, withQuery } from '../../api/request.js';

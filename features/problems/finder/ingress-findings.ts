@@ -146,7 +146,8 @@ function findUnserved(ingress: KubeObject): Finding[] {
       cause: `Nothing serves it: ${says}.`,
       advice: asSentence(remedy),
       command: 'kubectl get ingressclasses',
-      unless: async (lookup, list) => (await findUnservedReason(ingress, list)) !== reason || isForMembers(ingress, lookup),
+      unless: async (lookup, list) =>
+        (await findUnservedReason(ingress, list)) !== reason || isForMembers(ingress, lookup),
     };
   });
   return [withoutClasses, ...ofOtherClass];

@@ -47,7 +47,9 @@ export function findInGatewayRoute(route: KubeObject): Finding[] {
   }
   if (reason !== 'BackendMissing') return [];
   const cause = `The requests for one of its backends fail: ${sentence(message)}`;
-  return [{ ...common, reason: 'RouteBackendMissing', cause, advice: 'Create what is missing, or correct the backendRefs.' }];
+  return [
+    { ...common, reason: 'RouteBackendMissing', cause, advice: 'Create what is missing, or correct the backendRefs.' },
+  ];
 }
 
 const backendKeys = new WeakMap<CacheEntry, readonly string[]>();
@@ -87,7 +89,8 @@ export async function findFailingRoutes(scope: ProblemScope, survey: ServiceSurv
     for (const failing of reportedRoutes.getOrInsertComputed(node, ({ object }) => failingRoutesOf(object as Node))) {
       const [kind = '', namespace = '', name = ''] = failing.source.split('/');
       const type = TYPES_BY_KIND.get(kind);
-      const route = type && (await scope.includes(type, namespace)) && (await scope.load(type))?.get(keyOf(namespace, name));
+      const route =
+        type && (await scope.includes(type, namespace)) && (await scope.load(type))?.get(keyOf(namespace, name));
       if (!route || found.has(route)) continue;
       const finding = await findInFailingRoute(scope, survey, failing, node.name);
       if (finding) found.set(route, finding);

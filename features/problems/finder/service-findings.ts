@@ -49,7 +49,9 @@ async function findInServiceWithoutPods(
   const isExposed = isRouted || service.spec?.type === 'LoadBalancer';
   if (mayLackEndpoints(service, isExposed)) return undefined;
   const evidence = await survey.evidenceOf(entry);
-  const gaps = (service.spec?.ports ?? [undefined]).map((port): Gap => ({ port, assessment: assessService(evidence, port) }));
+  const gaps = (service.spec?.ports ?? [undefined]).map(
+    (port): Gap => ({ port, assessment: assessService(evidence, port) }),
+  );
   const gap = gaps.find(({ assessment }) => verdictOf(assessment) === 'failing');
   if (!gap || !(isExposed || MISTAKES.includes(gap.assessment.reason))) return undefined;
   const { reason, since } = gap.assessment;

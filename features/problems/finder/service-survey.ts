@@ -95,7 +95,9 @@ export class ServiceSurvey {
   async #slicesOf({ key }: CacheEntry): Promise<readonly CacheEntry[]> {
     this.#slices ??= this.scope
       .listLookup('endpointslices.discovery.k8s.io')
-      .then((all) => Map.groupBy(all, ({ namespace, labels }) => keyOf(namespace, labels?.['kubernetes.io/service-name'] ?? '')));
+      .then((all) =>
+        Map.groupBy(all, ({ namespace, labels }) => keyOf(namespace, labels?.['kubernetes.io/service-name'] ?? '')),
+      );
     return (await this.#slices).get(key) ?? [];
   }
 

@@ -10,7 +10,14 @@ const ago = (seconds: number): string => formatTime(NOW_MS - seconds * 1_000);
 const port = { port: 80, targetPort: 8_080 };
 const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' }, ports: [port] } };
 
-function aPod({ isReady = false, age = 100, changed = 100, container = {}, metadata = {}, conditions = [] as object[] }) {
+function aPod({
+  isReady = false,
+  age = 100,
+  changed = 100,
+  container = {},
+  metadata = {},
+  conditions = [] as object[],
+}) {
   const ready = { type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime: ago(changed) };
   const containerStatuses = [{ restartCount: 0, state: { running: { startedAt: ago(age) } }, ...container }];
   return {
@@ -24,7 +31,10 @@ const aSlice = (readiness: readonly boolean[], ports: object[] = [{ port: 8_080 
   ({ addressType, ports, endpoints: readiness.map((ready) => ({ conditions: { ready } })) }) as EndpointSlice;
 
 const assess = (evidence: object, wanted: object = port) =>
-  assessService({ service, slices: [], pods: [], nowMs: NOW_MS, ...evidence } as unknown as ServiceEvidence, wanted as typeof port);
+  assessService(
+    { service, slices: [], pods: [], nowMs: NOW_MS, ...evidence } as unknown as ServiceEvidence,
+    wanted as typeof port,
+  );
 
 const crashing = { restartCount: 2, state: { waiting: { reason: 'CrashLoopBackOff' } } };
 const unschedulable = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];

@@ -17,7 +17,14 @@ const aRoute = (key: string): FailingRoute => ({
 });
 
 const nodeWith = (condition: object, ready = 'True') =>
-  ({ status: { conditions: [{ type: 'Ready', status: ready }, { type: ROUTES_CONDITION, ...condition }] } }) as Node;
+  ({
+    status: {
+      conditions: [
+        { type: 'Ready', status: ready },
+        { type: ROUTES_CONDITION, ...condition },
+      ],
+    },
+  }) as Node;
 
 test('the condition carries the failing routes, unless its node is not ready', (t) => {
   const routes = [aRoute('shop/a'), aRoute('shop/b')];

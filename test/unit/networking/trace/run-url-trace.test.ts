@@ -55,7 +55,10 @@ async function trace(status: IngressProxyStatus | undefined, objects: Readonly<R
 function traceProbed(outcomes: readonly ProbedEndpoint['outcome'][], objects: object = SHOP, more: object = {}) {
   const status = statusWith(outcomes.length);
   const ends = outcomes.map((outcome, index) => ({ address: `10.1.0.${index + 1}`, port: 3_000, outcome }));
-  return trace(status, { ...objects, '/api/v1/nodes/a/edge': { ...status, tried: { 'shop.web.8080': ends }, ...more } });
+  return trace(status, {
+    ...objects,
+    '/api/v1/nodes/a/edge': { ...status, tried: { 'shop.web.8080': ends }, ...more },
+  });
 }
 
 test('a trace says that a pod serves only if the node has connected to every one', async (t) => {

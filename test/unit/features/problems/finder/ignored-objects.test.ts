@@ -25,7 +25,12 @@ async function aCluster(t: ExecutionContext) {
 
 test('an Ingress is a problem until the cluster has an IngressClass that serves it', async (t) => {
   const reasonsWith = await aCluster(t);
-  const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { type: 'ExternalName', externalName: 'a.example' } };
+  const service = {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata,
+    spec: { type: 'ExternalName', externalName: 'a.example' },
+  };
   const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
   t.deepEqual(await reasonsWith(service, { apiVersion, kind: 'Ingress', metadata, spec }), ['IngressNotServed']);
   const ingressClass = { apiVersion, kind: 'IngressClass', metadata: { name: 'other' } };

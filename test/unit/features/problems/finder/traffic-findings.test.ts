@@ -65,13 +65,21 @@ async function aCluster(t: ExecutionContext) {
   async function find(reasons: RegExp, afterMs = 60_000, mayList = async (_: { type: string }) => true) {
     const later = Object.assign(new ManualClock(), { now: () => clock.now() + afterMs });
     const kinds = container.resolve(KindCatalog);
-    const { problems } = await new ProblemFinder({ caches: controlPlane.caches, kinds, clock: later }).find({ mayList });
+    const { problems } = await new ProblemFinder({ caches: controlPlane.caches, kinds, clock: later }).find({
+      mayList,
+    });
     return problems
       .filter(({ problem }) => reasons.test(problem.reason))
       .map(({ problem: { owner, reason, cause, advice } }) => `${owner.name} ${reason}: ${cause} ${advice}`)
       .sort();
   }
-  return { clock, client, setStatus, find, add: (...objects: object[]) => controlPlane.ensure(objects as KubeObject[]) };
+  return {
+    clock,
+    client,
+    setStatus,
+    find,
+    add: (...objects: object[]) => controlPlane.ensure(objects as KubeObject[]),
+  };
 }
 
 test('a Service whose selector matches no pod is a problem, which is critical if it is exposed', async (t) => {
@@ -79,7 +87,8 @@ test('a Service whose selector matches no pod is a problem, which is critical if
   const selector = { app: 'wbe' };
   await add(inDefault(aPod('web')), aService('inner', { selector }), aService('site', { selector }), anIngress('site'));
   await add(aService('balanced', { selector, type: 'LoadBalancer' }));
-  const text = 'The Service can reach no pod: the selector app=wbe matches no pod. Pod web has app=web: fix the selector or these labels.';
+  const text =
+    'The Service can reach no pod: the selector app=wbe matches no pod. Pod web has app=web: fix the selector or these labels.';
   t.deepEqual(await find(/^Service/, 10_000), []);
   t.deepEqual(await find(/^Service/), [
     `balanced ServiceDown: ${text}`,
@@ -110,17 +119,32 @@ test('the grace period of a Service begins when it loses its endpoints', async (
 
 test("a route that a node reports as failing is a problem until the node's report ends", async (t) => {
   const { add, find, setStatus, clock } = await aCluster(t);
-  await add({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } }, aService('web'), anIngress('web'), aSlice('web'));
+  await add(
+    { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } },
+    aService('web'),
+    anIngress('web'),
+    aSlice('web'),
+  );
   await add(inDefault(aDeployment('idle', { replicas: 0 })), aService('idle'), anIngress('idle'));
   const report = (names: readonly string[]) => {
     const common = { url: 'http://a.example/', sinceMs: clock.now(), status: 503, symptom: 'refused' } as const;
-    const routes = names.map((name) => ({ ...common, source: `Ingress/default/${name}`, backend: `default/${name}:80` }));
-    const conditions = [{ type: 'Ready', status: 'True' }, { type: ROUTES_CONDITION, ...toRoutesCondition(routes) }];
+    const routes = names.map((name) => ({
+      ...common,
+      source: `Ingress/default/${name}`,
+      backend: `default/${name}:80`,
+    }));
+    const conditions = [
+      { type: 'Ready', status: 'True' },
+      { type: ROUTES_CONDITION, ...toRoutesCondition(routes) },
+    ];
     return setStatus('nodes', 'n', { conditions });
   };
   await report(['web', 'idle', 'deleted']);
   const [problem = '', ...others] = await find(/^Route/);
-  t.regex(problem, /^web RouteFailing: Most requests for http:\/\/a.example\/ get 503: .*nothing listens.* targetPort must/);
+  t.regex(
+    problem,
+    /^web RouteFailing: Most requests for http:\/\/a.example\/ get 503: .*nothing listens.* targetPort must/,
+  );
   t.deepEqual(others, []);
   t.deepEqual(await find(/^Route/, 0, async ({ type }) => !type.startsWith('ingresses')), []);
   await report([]);
