@@ -17,7 +17,7 @@ import { INSPECTION } from './inspect-on-node.js';
 import { keepAnnotations } from './kept-annotations.js';
 import { claimData, discardData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
 import { findClaimSupport, isDistributed } from './claim-support.js';
-import { lockName } from './stack-lock.js';
+import { lockName } from '../../schemas/stacks/lock-name.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import { removeOneOffs } from './remove-one-offs.js';
 import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';

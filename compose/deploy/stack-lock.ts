@@ -6,10 +6,9 @@ import { hasCode, ignoring, type ServerError } from '../../client/server-error.j
 import { Pending, waitFor } from '../../client/wait-for.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
-import { uniqueName } from '../../schemas/stacks/object-names.js';
+import { lockName } from '../../schemas/stacks/lock-name.js';
 import { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
-import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 
 interface Timer {
   cancel(): void;
@@ -28,9 +27,6 @@ const LEASE_MS = 15_000;
 const VALID_MS = 8_000;
 const RENEW_MS = 3_000;
 const POLL_MS = 250;
-
-/** The dashboard knows a stack only by its label. */
-export const lockName = (stack: string): string => `stack.${uniqueName(toLabelValue(stack))}`;
 
 export class StackLock {
   readonly #api: StackApi;

@@ -112,7 +112,15 @@ const addressedClasses = new WeakMap<CacheEntry, string | undefined>();
 const addressedClassOf = ({ object }: CacheEntry): string | undefined =>
   hasAddress(object) ? classNameOf(object) : undefined;
 
-async function findUnservedReason(ingress: KubeObject, list: ListLookup): Promise<string | undefined> {
+/** By search and class, because the evidence is the same for all Ingresses of a class that have no address. */
+const unservedReasons = new WeakMap<ListLookup, Map<string, Promise<string | undefined>>>();
+
+const findUnservedReason = (ingress: KubeObject, list: ListLookup): Promise<string | undefined> =>
+  unservedReasons
+    .getOrInsertComputed(list, () => new Map())
+    .getOrInsertComputed(classNameOf(ingress), () => assessClassOf(ingress, list));
+
+async function assessClassOf(ingress: KubeObject, list: ListLookup): Promise<string | undefined> {
   const classes = (await list(CLASSES)).map(({ object }) => object);
   const className = classNameOf(ingress);
   if (ownClassesOf(classes).has(className)) return undefined;

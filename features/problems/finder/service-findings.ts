@@ -3,9 +3,11 @@ import { type Assessment, verdictOf } from '../../../health/assessment.js';
 import { assessService, type ServicePort, type ServiceReason } from '../../../health/service-health.js';
 import { explainEndpointsGap } from '../../../networking/trace/missing-endpoints.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
-import { controllerOf, type Service } from '../../../schemas/meta/object.js';
+import { controllerOf, keyOf, type Service } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
-import { asSentence, type Finding, SECOND } from './finding.js';
+import { lockName } from '../../../schemas/stacks/lock-name.js';
+import { stackOf } from '../../../schemas/stacks/stack-labels.js';
+import { asSentence, type Finding, type Lookup, MINUTE, SECOND } from './finding.js';
 import { isForMembers } from './member-workload-findings.js';
 import type { ProblemScope } from './problem-scope.js';
 import { findRoutedServices } from './route-findings.js';
@@ -13,6 +15,8 @@ import type { ServiceSurvey } from './service-survey.js';
 
 /** A Service is usually applied together with its workload, and an operator may relabel its pods. */
 const GRACE_MS = 30 * SECOND;
+/** A command renews its lock every few seconds, by its own clock. */
+const LOCK_AGE_MAX_MS = 2 * MINUTE;
 /** For a Service that is used only within the cluster, the other causes are the problems of its pods. */
 const MISTAKES: readonly ServiceReason[] = ['NoPodMatches', 'PortNotNamed'];
 const ABOUT_PODS: readonly ServiceReason[] = ['NoPodReady', 'PodsNotCreated'];
@@ -69,7 +73,16 @@ async function findInServiceWithoutPods(
     cause: `${subject} can reach no pod: ${reason === 'PodsNotCreated' ? 'its pods cannot be created' : says}.`,
     advice: isAboutPods ? 'Fix the problem of its pods or their workload.' : asSentence(remedy),
     ...(reason === 'NoPodReady' && { command: remedy }),
+    unless: async (lookup, _, nowMs) => reason === 'NoPodMatches' && isBeingDeployed(service, lookup, nowMs),
   };
+}
+
+/** `stack deploy` creates all Services first, and each workload once its dependencies are ready. */
+async function isBeingDeployed(service: Service, lookup: Lookup, nowMs: number): Promise<boolean> {
+  const stack = stackOf(service);
+  if (!stack) return false;
+  const lease = await lookup('leases.coordination.k8s.io', keyOf(service.metadata.namespace, lockName(stack)));
+  return nowMs - parseTime(lease?.['spec']?.renewTime ?? '') < LOCK_AGE_MAX_MS;
 }
 
 /** Operators keep Services for roles that no pod has at present, and headless ones also serve to discover pods. */

@@ -10,8 +10,8 @@ let ended: SentRequest[] = [];
 let count = 0;
 
 /** Resolves with whether the whole response arrived with status 200. */
-function succeeds({ address, port, host, method = 'GET', deadlineMs }: LoadTarget): Promise<boolean> {
-  const path = `/${process.pid}-${count++}`;
+function succeeds(target: LoadTarget): Promise<boolean> {
+  const { address, port, host, method = 'GET', path = `/${process.pid}-${count++}`, deadlineMs } = target;
   const connection = host === undefined ? { agent: false } : { agent: keepAlive, headers: { host } };
   return new Promise((resolve) => {
     const options = { host: address, port, method, path, signal: AbortSignal.timeout(deadlineMs), ...connection };

@@ -9,8 +9,10 @@ export interface LoadTarget {
   readonly port: number;
   /** For the ingress proxy, whose clients keep their connections. Other targets get a connection per request. */
   readonly host?: string;
-  /** GET by default. Each request has a path of its own. */
+  /** GET by default. */
   readonly method?: 'GET' | 'POST';
+  /** By default, each request has a path of its own. */
+  readonly path?: string;
   readonly deadlineMs: number;
 }
 

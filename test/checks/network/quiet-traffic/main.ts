@@ -27,7 +27,7 @@ await checkInLab(2, async (lab, progress) => {
   await k.apply(...objects);
   await awaitRollouts(k);
   const targets = lab.machines.flatMap(({ plan: { address } }) =>
-    APPLICATIONS.map((name) => ({ name, address, port: 80, host: hostOf(name), deadlineMs: 10_000 })),
+    APPLICATIONS.map((name) => ({ name, address, port: 80, host: hostOf(name), path: '/', deadlineMs: 10_000 })),
   );
   const load = new RequestLoad(lab.network.pid, targets);
   try {

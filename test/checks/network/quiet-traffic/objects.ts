@@ -7,13 +7,9 @@ export const PORT = 8_080;
 
 export const hostOf = (name: string): string => `${name}.example`;
 
-/** The server starts late, and answers each path with its page. */
-const command = [
-  'sh',
-  '-c',
-  `trap "exit 0" TERM; sleep 5; echo hi > /tmp/index.html; echo P:/:127.0.0.1:8081/index.html? > /tmp/proxy.conf
-   httpd -p 8081 -h /tmp; httpd -p ${PORT} -c /tmp/proxy.conf; sleep 100000 & wait`,
-];
+/** The server starts late. */
+const script = `trap "exit 0" TERM; sleep 5; echo hi > /tmp/index.html; httpd -p ${PORT} -h /tmp; sleep 100000 & wait`;
+const command = ['sh', '-c', script];
 const readinessProbe = { tcpSocket: { port: PORT }, periodSeconds: 1 };
 const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 

@@ -7,7 +7,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { checkKeptData, type RollbackRun } from '../../../../compose/deploy/roll-back-stack.js';
 import type { RollbackPlan } from '../../../../compose/deploy/rollback-plan.js';
 import { StackApi } from '../../../../compose/deploy/stack-api.js';
-import { lockName } from '../../../../compose/deploy/stack-lock.js';
+import { lockName } from '../../../../schemas/stacks/lock-name.js';
 import { labelsOfStack, stackAnnotations, stackLabels, toLabelValue } from '../../../../schemas/stacks/stack-labels.js';
 import { KEEPS_VOLUMES_FEATURE } from '../../../../schemas/stacks/undeclared-volumes.js';
 

@@ -5,6 +5,8 @@ import { ROUTES_CONDITION, toRoutesCondition } from '../../../../../networking/p
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { INGRESS_PROXY_CONTROLLER } from '../../../../../schemas/kinds/networking/default-ingress-class.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { formatMicroTime } from '../../../../../schemas/meta/time.js';
+import { lockName } from '../../../../../schemas/stacks/lock-name.js';
 import { aDeployment, aPod } from '../../../../harness/fixtures/a-workload.js';
 import { clientOf } from '../../../../harness/stage/built-in-claims.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
@@ -105,6 +107,15 @@ test("a workload that is scaled to zero, a starting pod and an operator's spare 
   await add(inDefault(aPod('slow')), aService('slow'), anIngress('slow'));
   await add(aService('db-ro', {}, { ownerReferences: [owner] }), aService('peers', { clusterIP: 'None' }));
   t.deepEqual(await find(/^Service/), []);
+});
+
+test("a stack's Service may wait for its workload while the stack is being deployed", async (t) => {
+  const { add, find, clock } = await aCluster(t);
+  await add(aService('web', { type: 'LoadBalancer' }, { labels: { 'stack.troupe.dev/name': 'shop' } }));
+  const spec = { renewTime: formatMicroTime(clock.now()) };
+  await add({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: named(lockName('shop')), spec });
+  t.deepEqual(await find(/^Service/), []);
+  t.is((await find(/^Service/, 180_000)).length, 1);
 });
 
 test('the grace period of a Service begins when it loses its endpoints', async (t) => {
