@@ -64,6 +64,15 @@ test("a namespace's users learn of a failed backup that has not reached their cl
   t.deepEqual(await problemsAfter(0, { ...failedAt(START), ...claim('BackedUp') }, false), []);
 });
 
+test('a detector that fails is a problem, and hides no other', async (t) => {
+  const deps = clusterAfter(7, { ...policy({}), nodes: anEntry('Node', undefined, 'm1') });
+  const finder = new ProblemFinder({ ...deps, readApiCertificates: () => Promise.reject(new TypeError('a secret')) });
+  const { problems } = await finder.find({ mayList: async () => true });
+  const causes = new Map(problems.map(({ problem }) => [problem.reason, problem.cause]));
+  t.true(causes.has('BackupOverdue'));
+  t.regex(causes.get('CheckFailed')!, /^The search for expiring certificates has failed with a TypeError, so/);
+});
+
 test('a restic that cannot restore is a problem, although backups succeed', async (t) => {
   const status = { lastSuccessTime: START, outdatedResticNodes: ['m2'] };
   t.deepEqual(await problemsAfter(0, policy(status)), ['ResticOutdated default']);
