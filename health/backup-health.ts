@@ -37,10 +37,11 @@ export function nextBackupAfter({ spec }: BackupPolicy, lastMs: number): BackupD
 }
 
 export function assessClaimBackups(
-  { metadata, status: { result, message, time = metadata.creationTimestamp } = {} }: VolumeBackup,
+  { metadata, status = {} }: VolumeBackup,
   policy: BackupPolicy | undefined,
   nowMs: number,
 ): Assessment<BackupReason> {
+  const { result, message, snapshots = [], time = metadata.creationTimestamp } = status;
   const facts = { evidence: 'current', since: time } as const;
   if (result === undefined) return unknownBecause('missing', 'NoBackup');
   if (result === 'Failed') return { ...facts, serving: 'none', rollout: 'failed', reason: 'Failed', message };
@@ -49,6 +50,8 @@ export function assessClaimBackups(
   const { dueMs, graceMs } = nextBackupAfter(policy, parseTime(time));
   if (nowMs >= dueMs + graceMs) return { ...facts, serving: 'none', rollout: 'failed', reason: 'Overdue' };
   if (wasMissed(policy, parseTime(time))) return { ...facts, serving: 'some', rollout: 'failed', reason: 'Missed' };
+  if (snapshots.length > 0 && !snapshots.some(({ targetId }) => targetId === policy.spec.targetId))
+    return { ...facts, serving: 'none', rollout: 'progressing', reason: 'NoBackup' };
   return { ...facts, serving: 'all', rollout: 'done', reason: 'BackedUp' };
 }
 

@@ -2,6 +2,8 @@
 import { hash } from 'node:crypto';
 import { existsSync, lstatSync, statfsSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
+import { shellWord } from '../../schemas/text/shell-word.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { requireDefaultDirectory } from '../../client/find-cluster.js';
 import {
   DATA_DIRECTORY,
@@ -113,7 +115,7 @@ function mentionPredecessor(project: string): void {
   const earlier = listProjectData().find((home) => home.project === project && existsSync(home.data));
   if (!earlier) return;
   stderr.line(
-    `This creates a new cluster. That of an earlier ${project} is in ${earlier.data}: to use it instead, link that directory here as .troupe.`,
+    `This creates a new cluster. An earlier project at this path has its cluster in ${earlier.data}. To use that one, run \`${commandLine('down', ['--purge'])}\` here, and then \`ln -s ${shellWord(earlier.data)} .troupe\`.`,
   );
 }
 

@@ -61,7 +61,7 @@ export interface DiskVolumesOptions {
   readonly memory?: MemoryOptions;
   /** Encrypts the keys of pod certificates. Absent only in tests. */
   readonly nodeKey?: NodeKey;
-  /** Says why a restore keeps the pods of a host path down, if it does. */
+  /** Says why a restore, or a move of the cluster's project, keeps the pods of a host path down, if it does. */
   readonly findHold?: (mount: HostMount) => Promise<string | null>;
   /** Absent if the agent is root. */
   readonly startAsRoot?: StartAsRoot | undefined;

@@ -97,6 +97,7 @@ export const problemReasons = {
   LogSinkFailing: ['LogSinkFailing', 'warning'],
   LogSinkLagging: ['LogSinkLagging', 'warning'],
   AlertReceiverFailing: ['AlertReceiverFailing', 'warning'],
+  SearchFailed: ['SearchFailed', 'critical'],
   CheckFailed: ['CheckFailed', 'warning'],
 } as const satisfies Record<string, readonly [string, Severity]>;
 

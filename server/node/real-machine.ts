@@ -1,12 +1,12 @@
 /** Assembles the node agent of a node that runs real containers. */
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
+import { findHostPathHold } from './host-path-holds.js';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import { HeldPodsFile } from '../../node-agent/node/held-pods-file.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import { MachineClaimHost } from '../../node-agent/claims/machine-claim-host.js';
-import { findHold } from '../../node-agent/volumes/held-host-paths.js';
 import type { NodePlugins } from '../../node-agent/volumes/csi/node-plugins.js';
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
@@ -138,7 +138,7 @@ export async function startRealMachine(
     published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
     root: path.join(deps.dataDirectory, 'pods'),
     findHold: async (mount) =>
-      inContainer ? inContainer.userLink.link.call('find-hold', mount) : findHold(deps.dataDirectory, mount),
+      inContainer ? inContainer.userLink.link.call('find-hold', mount) : findHostPathHold(deps.dataDirectory, mount),
     clock,
     ...privileges,
     memory: nodeRuntime.memory,

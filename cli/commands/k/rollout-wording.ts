@@ -63,16 +63,19 @@ const WORDING_BY_KIND: Readonly<Record<string, Wording>> = {
 
 const waiting = (message: string): RolloutStatus => ({ done: false, message: `${message}...` });
 
-/** Throws an Error if the progress deadline was exceeded or the update strategy is not RollingUpdate. */
+/** Throws an Error if the rollout has failed for good, or the update strategy is not RollingUpdate. */
 export function rolloutStatusOf(workload: KubeObject): RolloutStatus {
   const strategy = workload['spec']?.updateStrategy?.type ?? 'RollingUpdate';
   if (strategy !== 'RollingUpdate')
     throw new Error('error: rollout status is only available for RollingUpdate strategy type');
   const wording = WORDING_BY_KIND[workload.kind]!;
   const assessment = assessWorkload(workload);
-  const { rollout, reason, message, pendingStep } = assessment;
+  const { rollout, evidence, reason, message, pendingStep } = assessment;
   if (reason === 'DeadlineExceeded')
     throw new Error(`error: deployment "${workload.metadata.name}" exceeded its progress deadline`);
+  // A rejection may pass while pods are still to be replaced. Afterwards there is nothing left to wait for.
+  if (rollout === 'failed' && evidence === 'current' && pendingStep === undefined)
+    throw new Error(`error: ${wording.noun} "${workload.metadata.name}" cannot be rolled out: ${message}`);
   if (rollout === 'done') return { done: true, message: wording.describeDone(workload, assessment) };
   if (rollout === 'unknown') return waiting(`Waiting for ${wording.noun} spec update to be observed`);
   if (rollout === 'failed' || pendingStep === undefined)

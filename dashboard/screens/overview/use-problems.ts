@@ -92,6 +92,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   SiteNotReserved: 'Site not reserved',
   ControllersOff: 'Controllers off',
   SetAside: 'Set aside',
+  SearchFailed: 'Search for problems failed',
   CheckFailed: 'Cannot be checked',
   VolumeTransferStuck: 'Restore or move stuck',
   DataNotBackedUp: 'Data not backed up',

@@ -9,7 +9,11 @@ import { problemOf } from './problems.js';
 type Status = Readonly<Record<string, unknown>>;
 
 /** `members` are those whose status counts. */
-export function batchFailures({ source, works }: ObjectState, members: readonly Member[]): PlacementProblem[] {
+export function batchFailures(
+  { source, works }: ObjectState,
+  members: readonly Member[],
+  areSites = false,
+): PlacementProblem[] {
   const namesWhere = (hasFailed: (status: Status) => boolean): string[] =>
     members.map(({ name }) => name).filter((name) => hasFailed(works.get(name)?.object?.status ?? {}));
   if (source.type === 'jobs.batch') {
@@ -20,7 +24,7 @@ export function batchFailures({ source, works }: ObjectState, members: readonly 
     return problemOf('JobFailed', namesWhere(hasJobFailed), (names) => `the Job failed in ${names}`);
   }
   const failed = namesWhere(hasLastRunFailed);
-  // A run that failed everywhere shows in the CronJob's own status.
-  if (failed.length === members.length) return [];
+  // A run that failed in all members shows in the CronJob's own status.
+  if (!areSites && failed.length === members.length) return [];
   return problemOf('JobFailed', failed, (names) => `its last run failed in ${names}`);
 }

@@ -71,7 +71,7 @@ function rejectionIn(
   if (!release) return { ready: 'Unknown', message: `The Placement ${name} does not report this revision yet.` };
   const { pending } = release;
   if (!pending) return undefined;
-  const hasFailed = isRejection(pending) || isHalt(pending) || pending.reason === 'RolloutFailed';
+  const hasFailed = isRejection(pending) || isHalt(pending) || ['RolloutFailed', 'JobFailed'].includes(pending.reason);
   const message = `${pending.object}: ${pending.message}`;
   if (hasFailed) return { ready: 'False', message };
   return { ready: 'Unknown', message, step: `${namespace}/${name} ${stepOf(pending)}` };

@@ -2,6 +2,7 @@
  * Troupe's alert rules. Those that mean the same as one of kubernetes-mixin have its name, so that existing routes and
  * runbooks apply. Every selector names its job, because an application's pod can serve any series.
  */
+import { EXPIRY_WARNING_MS } from '../../../schemas/findings/certificate-status.js';
 import {
   type ProblemReason,
   problemReasons,
@@ -121,8 +122,8 @@ const controlPlane = [
     'More than 5% of API requests fail.'),
   problemRule('APIServiceDown', '5m', `max by (name) (${api('aggregator_unavailable_apiservice')}) == 1`,
     'APIService <name> is unavailable.'),
-  problemRule('ClusterCertificateExpiring', '', `${api('troupe_certificate_expiration_timestamp_seconds')} - time() < 14 * 86400`,
-    'The <certificate> certificate of gateway <instance> expires within two weeks. See `troupe certs`.'),
+  problemRule('ClusterCertificateExpiring', '', `${api('troupe_certificate_expiration_timestamp_seconds')} - time() < ${EXPIRY_WARNING_MS / 1000}`,
+    'The <certificate> certificate of gateway <instance> expires within 30 days. See `troupe certs`.'),
   rule('TroupeHostLeaseLost', 'warning', '', `increase(${host('troupe_host_leases_lost_total')}[10m]) > 1.5`,
     'Host <instance> keeps losing its lease. It has too little CPU, or the disk under Redis is slow.'),
   rule('TroupeShardsUnowned', 'critical', '5m', `max by (type) (${host('troupe_shards')}) unless sum by (type) (${host('troupe_shards_owned')}) >= max by (type) (${host('troupe_shards')})`,

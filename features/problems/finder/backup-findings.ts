@@ -1,4 +1,5 @@
 /** Finds failing and overdue backups, and the transfers that keep their pods from starting. Pure. */
+import { BACKUP_TYPE, type Backup, hasEnded } from '../../../schemas/backups/backup.js';
 import { assessClaimBackups, type BackupReason, nextBackupAfter } from '../../../health/backup-health.js';
 import { hasExposedCredentials } from '../../../migrations/readers/schemas/backups/exposed-credentials.js';
 import {
@@ -12,7 +13,7 @@ import type { VolumeBackup } from '../../../schemas/backups/volume-backup.js';
 import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import { keyOf, keyOfObject, type KubeObject, type Secret } from '../../../schemas/meta/object.js';
-import { type Finding, type Lookup, MINUTE, sentence, timeOr } from './finding.js';
+import { type Finding, type ListLookup, type Lookup, MINUTE, sentence, timeOr } from './finding.js';
 
 const takenOverFinding = (object: KubeObject, { time, message }: { time: string; message: string }): Finding => ({
   reason: 'BackupTargetTakenOver',
@@ -103,7 +104,7 @@ export function findInVolumeBackup(object: KubeObject): Finding[] {
       ? ((await lookup(BACKUP_POLICY_TYPE, POLICY_NAME)) as BackupPolicy | undefined)
       : undefined;
   const unlessReasonIs =
-    (reason: BackupReason): Finding['unless'] =>
+    (reason: BackupReason): NonNullable<Finding['unless']> =>
     async (lookup, _list, nowMs) => {
       const policy = await findPolicy(lookup);
       return !policy || assessClaimBackups(object as VolumeBackup, policy, nowMs).reason !== reason;
@@ -123,7 +124,7 @@ export function findInVolumeBackup(object: KubeObject): Finding[] {
       cause: `The last scheduled backup failed before it reached the claim, whose last one is from ${time}.`,
       advice: startOne,
       standsInFor: BACKUP_POLICY_TYPE,
-      unless: unlessReasonIs('Missed'),
+      unless: async (lookup, list, nowMs) => (await unlessReasonIs('Missed')(lookup, list, nowMs)) || isBackingUp(list),
     },
     {
       ...common,
@@ -134,6 +135,12 @@ export function findInVolumeBackup(object: KubeObject): Finding[] {
       unless: unlessReasonIs('Overdue'),
     },
   ];
+}
+
+/** A run reports its first failure at once, and goes on to the other claims. */
+async function isBackingUp(list: ListLookup): Promise<boolean> {
+  const runs = (await list(BACKUP_TYPE, BACKUP_NAMESPACE)).map(({ object }) => object as Backup);
+  return runs.some((run) => run.spec.allNamespaces && !run.spec.missingSince && !hasEnded(run));
 }
 
 export function findInTransfer(object: KubeObject): Finding[] {

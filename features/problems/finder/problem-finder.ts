@@ -10,7 +10,7 @@ import { ClaimSurvey } from './claim-survey.js';
 import type { ReadApiCertificates } from './cluster-certificate-reports.js';
 import { type ContainmentSources, ofControlPlane } from './containment-reports.js';
 import { createDetectors, type Detector, type Search } from './detectors.js';
-import type { Finding } from './finding.js';
+import { type Finding, sentence } from './finding.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { RuleSearch } from './rule-search.js';
@@ -54,7 +54,7 @@ export class ProblemFinder {
     const search: Search = { ...results, scope, nowMs, claims, services: new ServiceSurvey(scope, nowMs) };
     const found = [results.reports];
     for (const [subject, detect] of Object.entries(this.#detectors))
-      found.push(await detect(search).catch((error: unknown) => reportFailedDetector(subject, error, nowMs)));
+      found.push(await detect(search).catch((error: unknown) => reportFailedDetector(subject, error, search)));
     const lasting = found
       .flat()
       .filter(({ finding, owner }) => !finding.mayAwaitTermination || !results.terminating.has(ownerKeyOf(owner)));
@@ -74,16 +74,17 @@ export class ProblemFinder {
 }
 
 /**
- * A detector that fails becomes a problem itself, so that it hides no other. Its message is left out, because it may
- * quote an object that the user cannot read.
+ * A detector that fails becomes a critical problem itself, because it may hide one. Only administrators see its error,
+ * which may quote any object.
  */
-function reportFailedDetector(subject: string, error: unknown, nowMs: number): Report[] {
+async function reportFailedDetector(subject: string, error: unknown, { scope, nowMs }: Search): Promise<Report[]> {
   if (error instanceof StatusError) throw error;
+  const detail = (await scope.includes('secrets', undefined)) ? `: ${sentence((error as Error).message)}` : '.';
   const finding: Finding = {
-    reason: 'CheckFailed',
+    reason: 'SearchFailed',
     sinceMs: nowMs,
-    cause: `The search for ${subject} has failed with a ${(error as Error).name}, so such problems are not listed.`,
+    cause: `The search for ${subject} has failed, so such problems are not listed${detail}`,
     advice: 'This is a defect of Troupe: please report it.',
   };
-  return [ofControlPlane('problems', finding, 'troupe support-bundle')];
+  return [ofControlPlane(subject.toLowerCase().replaceAll(' ', '-'), finding, 'troupe support-bundle')];
 }

@@ -6,13 +6,14 @@
 import { realpathSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
+import { findHostPathHold } from '../host-path-holds.js';
 import { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { relayBus } from '../../../bus/link/linked-bus.js';
 import type { DataPathReport } from '../../../networking/services/data-path.js';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
-import { findHold, type HostMount } from '../../../node-agent/volumes/held-host-paths.js';
+import type { HostMount } from '../../../node-agent/volumes/held-host-paths.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { BackOff } from '../../../schemas/back-off.js';
 import { features } from '../../features.js';
@@ -131,7 +132,7 @@ class ContainerNode {
       deps.logger[level](fields, message),
     );
     link.handle('logins', openMachineLogins(deps));
-    link.handle('find-hold', (mount: HostMount) => findHold(deps.dataDirectory, mount));
+    link.handle('find-hold', (mount: HostMount) => findHostPathHold(deps.dataDirectory, mount));
     link.handle('open-server', (server: RelayedServer) => this.#openServer(server));
     streams.handle('server', (port: number) => dialAsStream(LOOPBACK, port));
     for (const feature of features)

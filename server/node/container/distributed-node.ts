@@ -3,11 +3,12 @@
  * NATS with its own key. A `docker exec` connection carries that connection and the forwarded ports.
  */
 import type { Socket } from 'node:net';
+import { findHostPathHold } from '../host-path-holds.js';
 import { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { dialAsStream, streamOfSocket } from '../../../bus/link/socket-stream.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
-import { findHold, type HostMount } from '../../../node-agent/volumes/held-host-paths.js';
+import type { HostMount } from '../../../node-agent/volumes/held-host-paths.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { EnginePart, PartEvents } from '../../distributed/part-events.js';
@@ -122,7 +123,7 @@ export class DistributedNode {
       logger[level](fields, message),
     );
     link.handle('logins', openMachineLogins(this.deps));
-    link.handle('find-hold', (mount: HostMount) => findHold(dataDirectory, mount));
+    link.handle('find-hold', (mount: HostMount) => findHostPathHold(dataDirectory, mount));
     return streams;
   }
 

@@ -22,6 +22,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
+import { findHostPathHold } from '../../../server/node/host-path-holds.js';
 import { identityOf, writeProjectData } from '../../../client/project-data.js';
 import { ensureInstallation } from '../../../features/backups/cluster/local-cluster.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
@@ -107,7 +108,7 @@ test.serial('a moved project keeps its cluster, and neither a copy nor a success
 });
 
 test.serial('kept files follow a moved project, and any command there records its new place', async (t) => {
-  const { root, project, troupe } = aMachine(t);
+  const { root, project, homes, troupe } = aMachine(t);
   const moved = path.join(root, 'moved');
   writeFileSync(path.join(project, 'troupe.yaml'), 'enable-admission-plugins: AlwaysPullImages\n');
   writeFileSync(
@@ -121,6 +122,9 @@ test.serial('kept files follow a moved project, and any command there records it
   t.notRegex(await troupe('status', root), /are gone/);
   const started = await troupe('up --detach', moved);
   for (const file of ['troupe.yaml', 'audit.yaml']) t.true(started.includes(path.join(moved, file)), started);
+  const holdOf = (hostPath: string) => findHostPathHold(homes()[0]!, ['shop', hostPath]);
+  t.regex((await holdOf(path.join(project, 'state')))!, /state has moved with its project to .*moved: /);
+  t.is(await holdOf(path.join(moved, 'state')), null);
 });
 
 test.serial('a new clone gets a new cluster, and is told where that of the deleted project is', async (t) => {
@@ -130,7 +134,7 @@ test.serial('a new clone gets a new cluster, and is told where that of the delet
   const [earlier] = homes();
   rmSync(project, { recursive: true });
   mkdirSync(project);
-  t.true((await troupe(UP)).includes(`is in ${earlier}: to use it instead`));
+  t.true((await troupe(UP)).includes(`has its cluster in ${earlier}. To use that one`));
 });
 
 test.serial('a link whose home is missing does not become a new cluster', async (t) => {

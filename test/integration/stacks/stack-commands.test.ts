@@ -40,7 +40,10 @@ on('every kind of service stops, starts and restarts in order, and `up` starts i
   const migration = await containersOf(stack, 'migrate');
   t.regex((await stack.ok('stop')).stderr, /web: stopped[^]*db: stopped/);
   t.is(await runningIn(stack), '');
-  t.regex((await stack.ok('ls')).stdout, /^shop .*stopped/m);
+  await until(
+    () => stack.ok('ls'),
+    ({ stdout }) => /^shop .*stopped/m.test(stdout),
+  );
   await stack.ok('stop web');
   await stack.ok('start web');
   t.is(await runningIn(stack), 'db web web');
@@ -107,7 +110,10 @@ on('a stack whose script has run once is ready, also after a restart', async (t,
     () => troupe.kubectl.in('seeded').get('deployment seed'),
     ({ spec }) => spec.replicas === 0,
   );
-  t.regex((await elsewhere.ok('ls')).stdout, /^seeded +seeded +ready/m);
+  await until(
+    () => elsewhere.ok('ls'),
+    ({ stdout }) => /^seeded +seeded +ready/m.test(stdout),
+  );
 });
 
 on('--file selects the stack of any command, but never limits --volumes', async (t, { troupe }) => {

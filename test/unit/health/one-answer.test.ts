@@ -93,6 +93,10 @@ for (const { title, object, serving, rollout, word, problem } of workloadStates)
     if (isLocal(object)) t.is(isRolledOutInMember(object), rollout === 'done', 'federation');
     if (object['spec'].updateStrategy?.type === 'OnDelete') return;
     const unlessStalled = rollout === 'done' ? 'done' : 'waiting';
-    t.is(rolloutStatus(object), word === 'Stalled' ? 'error' : unlessStalled, 'rollout status');
+    t.is(
+      rolloutStatus(object),
+      word === 'Stalled' || title.endsWith('a member rejects') ? 'error' : unlessStalled,
+      'rollout status',
+    );
   });
 }

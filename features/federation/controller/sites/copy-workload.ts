@@ -180,6 +180,6 @@ async function reportBatch(
   const invalid = await writeStatus(client, kind, object, { ...object, status });
   // A Job is never updated, and a finished one may have no copies.
   const isAccepted = type === 'jobs.batch' ? undefined : isAcceptedBy(state, online);
-  const problems = [...deliveryProblems(state, members), ...batchFailures(state, online), ...invalid];
+  const problems = [...deliveryProblems(state, members), ...batchFailures(state, online, true), ...invalid];
   return { problems, progress: undefined, isAccepted };
 }

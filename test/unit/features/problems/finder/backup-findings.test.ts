@@ -61,6 +61,11 @@ test("a namespace's users learn of a failed backup that has not reached their cl
     policy({ lastScheduleTime: time, failure: { time, message: 'the target is away' } });
   const missed = { ...failedAt('2026-03-02T03:00:00Z'), ...claim('BackedUp') };
   t.deepEqual(await problemsAfter(25, missed, false), ['BackupFailing db']);
+  const running = anEntry('BackupRun', 'kube-system', 'a', {
+    spec: { allNamespaces: true },
+    status: { phase: 'Running' },
+  });
+  t.deepEqual(await problemsAfter(25, { ...missed, backupruns: running }, false), []);
   t.deepEqual(await problemsAfter(0, { ...failedAt(START), ...claim('BackedUp') }, false), []);
 });
 
@@ -70,7 +75,10 @@ test('a detector that fails is a problem, and hides no other', async (t) => {
   const { problems } = await finder.find({ mayList: async () => true });
   const causes = new Map(problems.map(({ problem }) => [problem.reason, problem.cause]));
   t.true(causes.has('BackupOverdue'));
-  t.regex(causes.get('CheckFailed')!, /^The search for expiring certificates has failed with a TypeError, so/);
+  t.regex(
+    causes.get('SearchFailed')!,
+    /^The search for expiring certificates has failed, so such problems are not listed\.$/,
+  );
 });
 
 test('a restic that cannot restore is a problem, although backups succeed', async (t) => {
