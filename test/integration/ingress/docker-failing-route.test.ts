@@ -23,9 +23,10 @@ const command = ['sh', '-c', 'echo hi > /tmp/index.html; exec httpd -f -p 8000 -
 
 if (haproxy.binary === undefined) test.skip(`${TITLE} (skipped: ${haproxy.why})`, () => {});
 else
-  onIsolatedMachine(TITLE, async (t, { start, owner }) => {
+  onIsolatedMachine(TITLE, async (t, machine) => {
+    const { owner } = machine;
     Object.assign(owner.env!, { PATH: `${path.dirname(haproxy.binary)}:${process.env['PATH']}` });
-    const { kubectl: k, dataDirectory } = await start();
+    const { kubectl: k, dataDirectory } = await machine.start();
     const [enter = '', ...entering] = owner.entering ?? [];
     const request = async () =>
       (await promisify(execFile)(enter, [...entering, process.execPath, '-e', REQUEST])).stdout.trim();

@@ -1,5 +1,6 @@
 import test, { type ExecutionContext } from 'ava';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import type { ProblemQuery } from '../../../../../features/problems/finder/problem-scope.js';
 import { findInGatewayRoute } from '../../../../../features/problems/finder/route-findings.js';
 import { ROUTES_CONDITION, toRoutesCondition } from '../../../../../networking/proxy/failing-routes.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
@@ -64,7 +65,7 @@ async function aCluster(t: ExecutionContext) {
     await client.updateStatus(type, key, uid, () => status);
   }
   /** Returns the problems with a matching reason, as `NAME REASON: CAUSE ADVICE`. */
-  async function find(reasons: RegExp, afterMs = 60_000, mayList = async (_: { type: string }) => true) {
+  async function find(reasons: RegExp, afterMs = 60_000, mayList: ProblemQuery['mayList'] = async () => true) {
     const later = Object.assign(new ManualClock(), { now: () => clock.now() + afterMs });
     const kinds = container.resolve(KindCatalog);
     const { problems } = await new ProblemFinder({ caches: controlPlane.caches, kinds, clock: later }).find({
