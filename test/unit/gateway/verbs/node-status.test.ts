@@ -53,3 +53,10 @@ test('a response that is too large is refused', async (t) => {
     message: 'the response of node n1 is too large',
   });
 });
+
+test('nodes/edge passes a bounded list of pools for the node to connect to', async (t) => {
+  const { passed, gateway } = await aNodeThatSends({ status: 200, headers: {}, body: Buffer.from('{}') });
+  t.is((await gateway('GET', `/api/v1/nodes/n1/edge?probe=${'a,'.repeat(16)}a`)).status, 400);
+  t.is((await gateway('GET', '/api/v1/nodes/n1/edge?probe=shop.web.80,shop.api.80&other=1')).status, 200);
+  t.is((await passed).path, '/edge?probe=shop.web.80%2Cshop.api.80');
+});
