@@ -41,7 +41,7 @@ const REJECTED_REASONS: readonly string[] = ['ApplyFailed', 'InvalidOverride', '
 
 export const hasRollouts = (kind: string): boolean => KINDS_WITH_ROLLOUTS.includes(kind);
 
-export const isObserved = ({ metadata, status }: KubeObject): boolean =>
+const isObserved = ({ metadata, status }: KubeObject): boolean =>
   (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
 
 export const isPastDeadline = (progressing: Pick<Condition, 'reason'> | undefined): boolean =>

@@ -24,7 +24,7 @@ function viewsWith(statuses: Record<string, object>, runs: readonly object[] = [
   return {
     policies: viewOf({ default: POLICY }),
     records: viewOf(Object.fromEntries(records)),
-    runs: viewOf({ ...runs } as never),
+    runs: viewOf(Object.fromEntries(runs.entries())),
     claims: viewOf({ 'blog/uploads': {}, 'blog/db': {} }),
     pods: viewOf({}),
     workloads: [],
