@@ -50,8 +50,10 @@ export function adviseOnMissingCluster(): string {
 export function adviseOnMissingKubeconfig(found: FoundCluster | undefined): string {
   if (found?.fleet !== undefined)
     return 'only control-plane nodes have one, so run this command there, or set KUBECONFIG';
-  if (found?.data !== undefined && isForbidden(found.data))
-    return `this user cannot read ${displayPath(found.data)}, so run this command as its owner, or set KUBECONFIG`;
+  // A directory that this user cannot enter is not recognized as a data directory.
+  const directory = found && (found.data ?? path.dirname(found.kubeconfigs[0]!));
+  if (directory !== undefined && isForbidden(directory))
+    return `this user cannot read ${displayPath(directory)}, so run this command as its owner, or set KUBECONFIG`;
   return adviseOnMissingCluster();
 }
 

@@ -16,7 +16,7 @@ export function addDown(program: Command): void {
         'purge',
       ),
     )
-    .option('--yes', 'With --purge, do not ask for confirmation', false)
+    .option('--yes', 'Purge without asking, or stop even if a key file is lost', false)
     .option('--dry-run', 'Change nothing; with --purge, name the claims whose data would be deleted')
     .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
     .action(async (options, command: Command) =>

@@ -17,6 +17,7 @@ import { type AnyMetadata, writeBackup } from './backup-file.js';
 import { createPrivateDirectory } from './private-directory.js';
 import { ensureFleetStoreKey } from '../state/fleet-store-key.js';
 import type { BackupKey } from './backup-seal.js';
+import { hasAdoptedKey } from '../../runtime/snapshots/encryption/store-key.js';
 
 const API_DEADLINE_MS = 5_000;
 
@@ -103,7 +104,11 @@ async function copyStore(
     return format;
   }
   await copyPrimary(directory, options, file, map);
-  return withFormat(storeAccess(options), (store) => store.inUse());
+  return withFormat(storeAccess(options), async (store) => {
+    // With a missing or wrong key, nobody could restore the backup.
+    await hasAdoptedKey(store, { file: directory.path('storeKey'), secret: ensureFleetStoreKey(directory) });
+    return store.inUse();
+  });
 }
 
 /** The file includes every write acknowledged so far. */

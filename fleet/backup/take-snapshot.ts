@@ -1,6 +1,5 @@
 /** Adds a local snapshot, and removes the oldest. */
-import { rmSync, statfsSync, statSync } from 'node:fs';
-import path from 'node:path';
+import { rmSync, statfsSync } from 'node:fs';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -19,10 +18,11 @@ import {
   type SnapshotKind,
   snapshotsDirectory,
 } from '../snapshots/local-snapshots.js';
+import { assertClusterOwner } from '../../server/node/cluster-owner.js';
 
 /** Returns the new file. A failure changes no snapshot, and is recorded for `troupe doctor`. */
 export async function takeSnapshot(data: string, kind: SnapshotKind, copy: CopyCluster): Promise<string> {
-  assertOwner(data);
+  assertClusterOwner(data, 'take the snapshot');
   ensureDirectory(snapshotsDirectory(data), 0o700);
   const lock = await lockDirectory(snapshotsDirectory(data)).catch((error: unknown) => {
     throw error instanceof DirectoryInUseError ? new Error('another snapshot is being taken: try again later') : error;
@@ -46,13 +46,6 @@ export async function takeSnapshot(data: string, kind: SnapshotKind, copy: CopyC
   } finally {
     lock.release();
   }
-}
-
-/** After one snapshot with sudo, the cluster's own user could add none. */
-function assertOwner(data: string): void {
-  const owner = statSync(path.join(data, 'cluster-id'), { throwIfNoEntry: false })?.uid;
-  if (owner !== undefined && owner !== process.geteuid?.())
-    throw new Error(`the cluster in ${displayPath(data)} belongs to user ${owner}: take the snapshot as that user`);
 }
 
 function requireStoreKey(data: string, metadata: AnyMetadata): readonly BackupKey[] {

@@ -10,13 +10,9 @@ import { type Member, memberId } from '../permissions/members.js';
 import { ensurePassword, ensureUserKey, makePrivateDirectory } from '../permissions/secret-files.js';
 import { LOOPBACK } from './choose-ports.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import {
-  ensureStoreKey,
-  formatStoreKey,
-  recoverStoreKey,
-  storeKeyFileIn,
-} from '../../server/control-plane/store-key-file.js';
-import { versionFileOf } from './store-flags.js';
+import { ensureStoreKey, formatStoreKey, storeKeyFileIn } from '../../server/control-plane/store-key-file.js';
+import { gatewayKeyFileOf, versionFileOf } from './store-flags.js';
+import { recoverAcceptedKey } from '../../server/control-plane/keep-store-key.js';
 
 const DAY_MS = 86_400_000;
 /** In both directions: longer than any supervisor runs, and than any clock is wrong. */
@@ -67,7 +63,7 @@ export class Credentials {
   /** In Base64. It is generated only for a cluster that has never had one. Throws one line if it is lost. */
   storeKey(): string {
     const file = storeKeyFileIn(this.dataDirectory);
-    const secret = recoverStoreKey(file, storeKeyFileIn(distributedPath(this.dataDirectory, 'gateway-1')));
+    const secret = recoverAcceptedKey(file, gatewayKeyFileOf(this.dataDirectory));
     if (!secret && existsSync(versionFileOf(this.dataDirectory)))
       throw new Error(`cannot decrypt the store, because ${file} is missing: put this cluster's store.key there`);
     return formatStoreKey(secret ?? ensureStoreKey(file, new SystemRandom()));

@@ -22,6 +22,9 @@ import type { ClusterPlan } from './plan-cluster.js';
 import { writeStatus } from './status-file.js';
 import { serveSupervisor } from './supervisor-bus.js';
 import { prepareStore } from './prepare-store.js';
+import { keepStoreKey } from '../../server/control-plane/keep-store-key.js';
+import { readStoreKey, storeKeyFileIn } from '../../server/control-plane/store-key-file.js';
+import { gatewayKeyFileOf } from './store-flags.js';
 
 export class DistributedCluster {
   readonly url: string;
@@ -59,6 +62,7 @@ export class DistributedCluster {
     const { membership, faults, startRedis } = this.#assemble();
     const finishUpgrade = await prepareStore({ plan: this.plan, isNew: this.#isNew, startRedis }, this.ports);
     await membership.start();
+    this.#keepStoreKey();
     await finishUpgrade();
     const bus = await serveSupervisor({ dataDirectory, cluster, bus: this.#busUrl }, faults, membership, this.ports);
     this.#cleanups.push(() => bus.close());
@@ -68,6 +72,13 @@ export class DistributedCluster {
   /** Stops all processes. Pods keep running. Idempotent. */
   stop(): Promise<void> {
     return (this.#stopping ??= runCleanups(this.#cleanups));
+  }
+
+  /** The gateway runs, so its copy is the right key. */
+  #keepStoreKey(): void {
+    const { dataDirectory } = this.plan;
+    const { secret } = readStoreKey(gatewayKeyFileOf(dataDirectory));
+    if (secret) this.#cleanups.push(keepStoreKey(storeKeyFileIn(dataDirectory), secret, this.ports));
   }
 
   get #busUrl(): string {

@@ -12,14 +12,16 @@ import { clusterPattern, clusterTag } from '../../runtime/snapshots/redis/redis-
 import { RedisStore, type RedisStoreOptions } from '../../runtime/snapshots/redis-store.js';
 import { writeSeenGeneration } from '../../runtime/snapshots/seen-generation.js';
 import { generationAt } from '../../runtime/snapshots/type-ledger.js';
-import { readStoreKey, storeKeyFileIn } from '../../server/control-plane/store-key-file.js';
+import { storeKeyFileIn } from '../../server/control-plane/store-key-file.js';
 import { knownClusterId } from '../../server/node/cluster-id.js';
 import type { ProcessPorts } from '../../server/process/process-ports.js';
 import { troupeVersion } from '../../server/process/version.js';
 import type { CopyCluster } from '../backup/backup.js';
 import { copySharedStore } from '../backup/copy-shared-store.js';
-import { type StoreOptions, storeAccess } from '../store/store-access.js';
-import { stagedStoreFile } from './store-flags.js';
+import { type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
+import { gatewayKeyFileOf, stagedStoreFile } from './store-flags.js';
+import { forgetFingerprint, recoverAcceptedKey } from '../../server/control-plane/keep-store-key.js';
+import { hasAdoptedKey } from '../../runtime/snapshots/encryption/store-key.js';
 
 /** A cluster that was restarted several times a minute has generations ahead of the clock. */
 const SKIPPED_GENERATIONS = 60;
@@ -29,12 +31,17 @@ export const copyDistributed =
   async (file) => {
     const [made, clusterId] = [new Date().toISOString(), knownClusterId(data)!];
     await copySharedStore(flags, clusterId, file);
-    const storeKey = readStoreKey(storeKeyFileIn(data)).secret?.toString('base64');
+    const keyFile = storeKeyFileIn(data);
+    const secret = recoverAcceptedKey(keyFile, gatewayKeyFileOf(data));
+    // With a missing or wrong key, nobody could restore the snapshot.
+    await withFormat(storeAccess(flags), (store) => hasAdoptedKey(store, { file: keyFile, secret }));
+    const storeKey = secret?.toString('base64');
     return { made, version: troupeVersion, clusterId, storeKey, wasShared: true };
   };
 
 /** Has the next start replace the store with the LMDB file of a backup. */
 export function stageStore(data: string, file: string): void {
+  forgetFingerprint(gatewayKeyFileOf(data)); // The backup may have another key.
   const staged = stagedStoreFile(data);
   rmSync(path.dirname(staged), { recursive: true, force: true });
   ensureDirectory(path.dirname(staged), 0o700);

@@ -5,9 +5,11 @@ import { tryReadText } from '../../runtime/process/try-read.js';
 import { commandLine, dataFlag } from '../../server/process/command-line.js';
 import type { ProcessPorts } from '../../server/process/process-ports.js';
 import { troupeVersion } from '../../server/process/version.js';
-import type { StoreOptions } from '../store/store-access.js';
+import { type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
 import type { ClusterPlan } from './plan-cluster.js';
 import { adminStoreFlags, stagedStoreFile, versionFileOf } from './store-flags.js';
+import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
+import { describeLostStore } from '../snapshots/lost-store.js';
 
 export interface StorePreparation {
   readonly plan: ClusterPlan;
@@ -31,18 +33,28 @@ export async function prepareStore(
     // This start keeps the restored format, for a rollback. The next one of this version upgrades it.
     return async () => writeFileAtomicSync(versionFile, '', 0o644);
   }
+  await startRedis();
+  // Without that file, the first start may have been interrupted.
+  if (existsSync(versionFile)) await assertHasCluster(data, flags);
   if (tryReadText(versionFile) === troupeVersion) return async () => {};
   const warn = (error: Error): void =>
     ports.progress.print(
       `Warning: the upgrade is not finished: ${error.message}. Start again, or run \`${commandLine('upgrade', ['finish', ...dataFlag(data)])}\`.`,
     );
-  await startRedis();
   const hasSnapshot = await snapshotStore(data, flags).then(() => true, warn);
   return async () => {
     if (!hasSnapshot) return;
     const { finishUpgrade } = await import('../upgrade/finish-upgrade.js');
     await ports.progress.step('Finishing the upgrade', () => finishUpgrade(flags)).then(recordVersion, warn);
   };
+}
+
+function assertHasCluster(data: string, flags: StoreOptions): Promise<void> {
+  return withFormat(storeAccess(flags), async (store) => {
+    await store.inUse().catch((error: unknown) => {
+      throw error instanceof StoreUnusableError ? new Error(describeLostStore(data, "Redis' data is missing")) : error;
+    });
+  });
 }
 
 async function snapshotStore(data: string, flags: StoreOptions): Promise<void> {

@@ -4,12 +4,16 @@ import { commandLine, dataFlag, displayPath } from '../../server/process/command
 import type { StoreOptions } from '../store/store-access.js';
 import { LOOPBACK } from './choose-ports.js';
 import { readStatus } from './status-file.js';
+import { STORE_KEY_FILE } from '../../server/process/machine-directories.js';
 
 /** A restore puts the store here, and the next start loads it into Redis. */
 export const stagedStoreFile = (data: string): string => distributedPath(data, 'restored-store', 'data.mdb');
 
 /** Has the version that last upgraded the store. Release 0.3.0, which had no store key, wrote none. */
 export const versionFileOf = (data: string): string => distributedPath(data, 'version');
+
+/** The gateway's copy of the store key. */
+export const gatewayKeyFileOf = (data: string): string => distributedPath(data, 'gateway-1', STORE_KEY_FILE);
 
 export const adminStoreFlags = (data: string, cluster: string, port: number): StoreOptions => ({
   fleet: '',

@@ -24,6 +24,7 @@ import { type AgentExit, mayMonitorAgain, takeAgentExit } from './monitor/agent-
 import { Supervisor } from './supervisor.js';
 import { ProcessStatusFile } from '../state/process-status.js';
 import { isTrial } from './trial-mode.js';
+import { assertHasFleetStore } from '../snapshots/lost-store.js';
 
 export interface RunOptions {
   readonly fleet: string;
@@ -69,6 +70,7 @@ function prepareFirstStart({ directory, data, own }: Machine): void {
   // Otherwise the cluster would start with an empty store on the wrong disk.
   if (mount !== undefined)
     throw new Error(`the data directory ${data} is empty because ${mount} is not mounted: mount it`);
+  assertHasFleetStore(directory.read());
   process.umask(0o022);
   mkdirSync(data, { recursive: true });
   chmodSync(data, 0o711); // Each subdirectory is private to its process.
@@ -142,5 +144,7 @@ async function supervise({ directory, data, runtime }: Machine, context: Process
     trial?.notifyReady();
   });
   const supervisor = new Supervisor({ launcher, clock: context.clock, print, onCrash: trial?.onCrash });
+  if (runsControlPlane(directory.read()) && !trial)
+    context.cleanups.push(...(await import('./keep-fleet-keys.js')).keepFleetKeys(directory, context));
   await new FleetMachine(directory, supervisor, runtime, context).start();
 }

@@ -8,7 +8,6 @@ import {
   OLDEST_PEER,
   type Release,
 } from '../../schemas/release.js';
-import { commandLine } from '../../server/process/command-line.js';
 import type { Progress } from '../../server/process/progress.js';
 import type { GuardOptions } from '../maintenance/loss-guard.js';
 import { assertMayRestart } from '../maintenance/planned-restart.js';
@@ -64,7 +63,7 @@ export function findSwitchRefusal(from: Release, to: Release, state: StoreState 
   if (!isSupportedPeer(from.version)) return describeUnsupportedPeers(['this node']);
   if (state === undefined) return undefined;
   if (state.format > to.format)
-    return `the cluster uses storage format ${state.format}, but version ${to.version} supports formats only up to ${to.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`;
+    return `the cluster uses storage format ${state.format}, but version ${to.version} supports formats only up to ${to.format}: to return to it, follow docs/operations/upgrade.md#roll-back-a-fleet-after-upgrade-finish, which needs an earlier backup`;
   const mismatch = findFormatMismatch(state.format, to);
   return mismatch && `the cluster ${mismatch}`;
 }

@@ -36,7 +36,9 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   if (!isBack) assertKeepsRollout(fleet.data);
   const to = isBack ? selection?.before : versions.installRunningVersion();
   if (to === undefined || selection === undefined)
-    throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
+    throw new Error(
+      `cannot roll back: ${fleet.machine} has run no other version: install the older one and run its \`${commandLine('upgrade')}\`, or see docs/operations/upgrade.md#roll-back-a-fleet-after-upgrade-finish`,
+    );
   const from = selection.current;
   if (to === from) {
     await finishInterruptedRestart(directory, options, progress);

@@ -14,8 +14,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { flushDirectory, flushDirectorySync } from './sync-directory.js';
+import { joinBytes } from './byte-paths.js';
 
 export interface FileOwner {
   readonly uid: number;
@@ -61,10 +62,10 @@ export function renameDurablySync(from: string, to: string): void {
 }
 
 /** Flushes a file, or a directory with all regular files and directories below it. */
-export function flushTreeSync(path: string): void {
+export function flushTreeSync(path: string | Buffer): void {
   if (statSync(path).isDirectory()) {
-    for (const entry of readdirSync(path, { withFileTypes: true }))
-      if (entry.isFile() || entry.isDirectory()) flushTreeSync(join(path, entry.name));
+    for (const entry of readdirSync(path, { withFileTypes: true, encoding: 'buffer' }))
+      if (entry.isFile() || entry.isDirectory()) flushTreeSync(joinBytes(path, entry.name));
     flushDirectorySync(path);
     return;
   }

@@ -16,7 +16,7 @@ export function flushAncestorsSync(directory: string): void {
 }
 
 /** Returns false if the directory cannot be flushed at all. Throws on I/O errors. */
-export function flushDirectorySync(directory: string): boolean {
+export function flushDirectorySync(directory: string | Buffer): boolean {
   let fd: number | undefined;
   try {
     fd = openSync(directory, 'r');

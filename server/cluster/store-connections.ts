@@ -7,7 +7,7 @@ import type { EncryptionPorts } from '../../runtime/snapshots/encryption/open-en
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { StoreRoute } from '../../runtime/snapshots/redis/store-route.js';
 import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
-import { StoreUnavailableError } from '../../runtime/snapshots/snapshot-store.js';
+import { StoreUnavailableError, StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import { loadEncryption } from '../control-plane/encryption.js';
 import { STORE_ROUTE_FILE } from '../process/machine-directories.js';
 import type { ProcessContext, ProcessPorts } from '../process/process-ports.js';
@@ -15,6 +15,8 @@ import { retryUntilAvailable } from './connections.js';
 import { type ClusterOptions, findFollowedFile, storeSettings } from './settings.js';
 import { findProcessStoreKey, isOfEmbeddedStore } from '../control-plane/store-key-file.js';
 import { adoptKeyIfNew } from './store-key-adoption.js';
+import { keepKeyOnceAdopted } from './keep-adopted-key.js';
+import { forgetFingerprint } from '../control-plane/keep-store-key.js';
 
 export interface OpenedStore {
   readonly store: RedisStore;
@@ -59,8 +61,11 @@ export async function openStore(
     const store = await retryUntilAvailable(ports, () =>
       encryption.wrap(raw, { clock, random, logger, readOnly, findPeerKeys, storeKey }),
     );
+    void keepKeyOnceAdopted(raw, storeKey, ports);
     return { store, raw, offeredKey };
   } catch (error) {
+    // Otherwise a supervisor would prefer this key to the one that an administrator brings.
+    if (error instanceof StoreUnusableError) forgetFingerprint(storeKey.file);
     await raw.close();
     throw error;
   }

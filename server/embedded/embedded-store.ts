@@ -10,6 +10,7 @@ import type { ProcessContext } from '../process/process-ports.js';
 import type { EncryptOptions } from '../../migrations/steps/encrypt-embedded-store.js';
 import type { Random } from '../../runtime/process/random.js';
 import { noteUndoneWork } from '../process/undone-work.js';
+import { keepStoreKey } from '../control-plane/keep-store-key.js';
 
 export interface EmbeddedStoreOptions extends EncryptionOptions {
   readonly onFatal: (error: Error) => void;
@@ -44,7 +45,7 @@ export async function openEmbeddedStore(
       if (isCurrent) await recordVersion(store);
     }
     const encrypted = await encryption.wrap(store, { clock, random, logger, storeKey: { file: keyFile, secret } });
-    cleanups.push(() => encrypted.close());
+    cleanups.push(() => encrypted.close(), keepStoreKey(keyFile, secret, context));
     return encrypted;
   } catch (error) {
     await store.close();

@@ -25,6 +25,7 @@ import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine
 import { Progress } from '../process/progress.js';
 import { confirm, isInteractive } from '../process/prompt.js';
 import { type RunFile, removeRunFile, runningCluster } from '../process/run-file.js';
+import { assertReachable } from '../process/assert-readable.js';
 
 export interface DownOptions {
   readonly data: string;
@@ -54,6 +55,7 @@ export async function takeDown(
 ): Promise<string> {
   const dataDirectory = resolveDataDirectory(data);
   const shown = displayPath(dataDirectory);
+  assertReachable(dataDirectory);
   if (existsSync(dataDirectory)) assertWritable(dataDirectory);
   if (!existsSync(dataDirectory) || !readdirSync(dataDirectory).some(isClusterFile))
     return `No cluster found in ${shown}.`;

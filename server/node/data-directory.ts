@@ -82,6 +82,7 @@ export const clusterFiles = [
   dashboardLoginsDirectory,
   'store',
   STORE_KEY_FILE,
+  `${STORE_KEY_FILE}.id`,
   SNAPSHOTS_DIRECTORY,
   distributedDirectory,
   BACKUP_STATE_DIRECTORY,
@@ -98,9 +99,13 @@ export const clusterFiles = [
 const OWN_LOG =
   /^(troupe|up|demo|host|gateway|node|keeper|machine|events|excess-events|audit|edge-access|dockerd|containerd)(-[\dT.-]{23})?\.log(\.\d)?$/;
 
+const REPLACED_KEY = /^store\.key\.replaced-[\da-f]{8}$/;
+
 /** Includes rotated logs, and the temporary files of atomic writes. */
 export const isClusterFile = (name: string): boolean =>
-  OWN_LOG.test(name) || clusterFiles.includes(name.replace(/(\.\d{1,10})?\.new$/, '').replace(/\.next$/, ''));
+  OWN_LOG.test(name) ||
+  REPLACED_KEY.test(name) ||
+  clusterFiles.includes(name.replace(/(\.\d{1,10})?\.new$/, '').replace(/\.next$/, ''));
 
 /**
  * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error

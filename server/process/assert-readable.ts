@@ -9,7 +9,19 @@ export function assertReadable(file: string): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EACCES') return;
     throw new Error(
-      `no permission to read ${displayPath(file)}: if another user has started this cluster, run this command as that user, for example with sudo`,
+      `no permission to read ${displayPath(file)}: if another user has started this cluster, take it back (see docs/install/single-node.md#change-the-clusters-user), or run this command as that user, for example with sudo`,
+    );
+  }
+}
+
+/** Throws a one-line Error for a directory that only seems to be missing, because this user may not reach it. */
+export function assertReachable(directory: string): void {
+  try {
+    accessSync(directory);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') return;
+    throw new Error(
+      `${displayPath(directory)} is in another user's directory: run as that user, for example with sudo`,
     );
   }
 }

@@ -37,6 +37,7 @@ import { backupFindings } from './backups.js';
 import { encryptionFindings } from './encryption.js';
 import { problemFindings } from './problems.js';
 import { snapshotFindings } from './snapshots.js';
+import { hasLostFleetKey } from '../../../fleet/state/fleet-store-key.js';
 
 const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...flags]);
 const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
@@ -86,6 +87,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
   return [
     ...(await apiFindings(directory).catch((error: Error) => [bad('API', error.message, readLog)])),
     ...flagFindings(flags, setCommand),
+    ...storeKeyFindings(directory, fleet),
     ...snapshotFindings(fleet.data, []),
     ...local,
     await settingsFinding(directory),
@@ -160,6 +162,12 @@ function availabilityFindings(fleet: Fleet, { voters }: FleetHealth): Finding[] 
   if (warning === undefined) return tolerance;
   const ofSetup = warn('high availability', warning, 'see docs/install/multi-node.md#set-up-high-availability');
   return [ofSetup, ...tolerance.filter(({ verdict }) => verdict !== 'ok')];
+}
+
+function storeKeyFindings(directory: FleetDirectory, { data }: Fleet): Finding[] {
+  if (!hasLostFleetKey(directory, data)) return [];
+  const fix = `if Troupe does not restore it within seconds, copy ${path.join(data, 'host', 'store.key')} there`;
+  return [bad('store key', `${directory.path('storeKey')} lacks the cluster's key`, fix)];
 }
 
 function fileFindings(directory: FleetDirectory): Finding[] {

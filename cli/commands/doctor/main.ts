@@ -13,7 +13,7 @@ import { certificateFindings } from './certificates.js';
 import { dependencyFindings, runtimeProgramsOf } from './dependencies.js';
 import { dataPathFindings } from './data-path.js';
 import { modeFinding } from './files.js';
-import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
+import { bad, type Finding, type Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
 import { readStatus } from '../../../fleet/distributed/status-file.js';
 import { partFindings } from './parts.js';
@@ -24,6 +24,7 @@ import { stderr, stdout } from '../../../server/process/terminal.js';
 import { backupFindings } from './backups.js';
 import { encryptionFindings } from './encryption.js';
 import { snapshotFindings } from './snapshots.js';
+import { findLostStoreKey } from '../../../server/lifecycle/lost-keys.js';
 
 export interface DoctorOptions {
   readonly data?: string;
@@ -69,6 +70,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...(run?.flags ? flagFindings(run.flags, start) : []),
       ...certificateFindings(client, anonymous.certificate, `restart the cluster to renew it: ${start()}`),
       ...fileFindings(directory),
+      ...(await storeKeyFindings(directory)),
       ...dependencyFindings(runtimeProgramsOf(directory)),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
       ...(distributed ? partFindings(distributed) : await backupFindings(client)),
@@ -118,6 +120,13 @@ function assertRunning(directory: string, runs: boolean): void {
 }
 
 /** Checks only the directory and the kubeconfig: a user who cannot enter the directory can read nothing in it. */
+async function storeKeyFindings(directory: string): Promise<Finding[]> {
+  const cause = await findLostStoreKey(directory);
+  return cause === undefined
+    ? []
+    : [bad('store key', cause, 'fix that, or put a copy there, before the cluster stops')];
+}
+
 function fileFindings(directory: string): Finding[] {
   const found = [
     modeFinding('data folder', directory),

@@ -9,6 +9,8 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { isLocal, refuseElsewhere, requireLocal } from '../../cluster/require-cluster.js';
+import { findLostKey } from '../../../server/lifecycle/lost-keys.js';
+import { runningCluster } from '../../../server/process/run-file.js';
 
 /** `data` is undefined unless the user gave the flag. */
 export async function runDown(data: string | undefined, options: DownOptions): Promise<void> {
@@ -19,10 +21,20 @@ export async function runDown(data: string | undefined, options: DownOptions): P
   const found = requireLocal(candidate);
   if (found.fleet !== undefined) return refuseFleet(found.fleet, options.purge);
   if (options.purge) refuseElsewhere({ data }, ['workingDirectory']);
+  else if (!options.yes) await assertKeepsKeys(found.data!);
   const isMissing = !existsSync(found.data!);
   await down({ ...options, data: found.data!, readEngineClaims });
   const running = isMissing && describeRunningClusters();
   if (running) stderr.line(`${running}.`);
+}
+
+async function assertKeepsKeys(data: string): Promise<void> {
+  const run = existsSync(data) ? runningCluster(data) : undefined;
+  const cause = run && (await findLostKey(data, run));
+  if (cause === undefined) return;
+  throw new Error(
+    `the cluster keeps running, because it may have the only copy of a key: ${cause}. Put the file back, or export the Secrets with kubectl; --yes stops it anyway`,
+  );
 }
 
 async function readEngineClaims(dataDirectory: string): Promise<string[]> {

@@ -46,7 +46,7 @@ async function listStoreClients(options: StoreOptions): Promise<void> {
   const rows = users.map(({ role, name, version = '<unsaid>', format }) => [role, name, version, String(format)]);
   const next =
     format < release.format
-      ? ` You can roll back until \`${commandLine('upgrade', ['finish'])}\` switches to format ${release.format}.`
+      ? ` You can roll back until \`${commandLine('upgrade', ['finish'])}\` switches to format ${release.format}: install the older version, and on each machine of a fleet run its \`${commandLine('upgrade')}\`.`
       : '';
   const table = columnsOf([['PROCESS', 'NAME', 'VERSION', 'KNOWS FORMAT'], ...rows]);
   stdout.write(`${table.join('\n')}\n\nCluster ${access.cluster} uses storage format ${format}.${next}\n`);

@@ -18,6 +18,7 @@ import { assertOwnEdgeAddress, checkFlags } from './check-flags.js';
 import { planChange, type SettingsChange } from './plan-change.js';
 import { isContainerInit, openRestarter, type Restarter } from './restart-single-node.js';
 import { readSingleNodeState, resolveFlagName, type SingleNodeState } from './single-node-state.js';
+import { assertClusterOwner } from '../../../server/node/cluster-owner.js';
 
 export function setSettings(data: string, options: ChangeOptions): Promise<void> {
   if (!options.settings)
@@ -33,6 +34,7 @@ async function change(data: string, wanted: SettingsChange, options: ChangeOptio
   if (options.machine !== undefined) throw new Error('--machine applies only to a fleet: remove it');
   const progress = new Progress();
   const before = readSingleNodeState(data);
+  assertClusterOwner(data, 'change its settings');
   const after = planChange(before, wanted);
   const flags = [...Object.keys(wanted.set), ...wanted.unset];
   const run = runningCluster(data);

@@ -18,6 +18,7 @@ import type { StartRecord } from '../../flags/up/kept-settings.js';
 import { checkFlags } from './check-flags.js';
 import { readSingleNodeState, type SingleNodeState } from './single-node-state.js';
 import { findUnit, restartUnit } from './systemd-unit.js';
+import { findLostStoreKey } from '../../../server/lifecycle/lost-keys.js';
 
 export interface Restarter {
   /** Throws a one-line Error if the flag comes from a place that would override a change. */
@@ -70,6 +71,8 @@ export async function openRestarter(
         throw new Error(`the systemd unit ${unit.name} passes ${flag}: remove it there first, and run \`${restart}\``);
     },
     async check({ settings, pending, typed, config: kept }) {
+      const lostKey = await findLostStoreKey(data);
+      if (lostKey !== undefined) throw new Error(lostKey);
       // A unit may pass other flags by now.
       if (unit) return checkFlags({ ...pickFlags(settings, (flag) => !(flag in state.typed)), ...pending });
       if (config === undefined || !('--config' in typed))

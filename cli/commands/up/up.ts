@@ -38,6 +38,8 @@ import { holdDataDirectoryOpen } from '../../../server/process/running-clusters.
 import { features } from '../../../server/features.js';
 import { checkFeatureFlags } from '../../../server/flags/feature-flags.js';
 import { runSnapshotCommand } from '../../../fleet/snapshots/snapshot-schedule.js';
+import { assertHasEmbeddedStore } from '../../../fleet/snapshots/lost-store.js';
+import { assertClusterOwner } from '../../../server/node/cluster-owner.js';
 
 export interface UpRequest extends UpOptions {
   /** The command line, including the flags of `--config`. */
@@ -72,9 +74,12 @@ export async function up(options: UpRequest): Promise<void> {
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
+  if (existsSync(dataDirectory + path.sep)) assertClusterOwner(dataDirectory, 'start it');
   const settings = await StartSettings.load(options, dataDirectory);
   assertFormIsKept(settings.options, dataDirectory);
   const hasHosts = isDistributed(settings.options, dataDirectory);
+  if (!hasHosts && (settings.options.store ?? settings.options.bus) === undefined)
+    assertHasEmbeddedStore(dataDirectory);
   const answer = hasHosts ? undefined : await askForNodeContainer(settings.options, dataDirectory);
   if (options.detach)
     return (await import('./detached-start.js')).startDetached(

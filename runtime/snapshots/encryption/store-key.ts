@@ -47,7 +47,7 @@ export async function hasAdoptedKey(store: Pick<SnapshotStore, 'getRecord'>, key
   if (key.secret && Buffer.from(recorded).toString() === identifyStoreKey(key.secret).fingerprint) return true;
   const cause = key.secret ? 'has another key' : 'is missing';
   throw new StoreUnusableError(
-    `cannot decrypt the store, because ${key.file} ${cause}: put this cluster's store.key there, or restore a backup (see docs/security/hardening.md#the-store-key)`,
+    `cannot decrypt the store, because ${key.file} ${cause}: put this cluster's store.key there (in a fleet, into /etc/troupe), or restore a backup (see docs/security/hardening.md#the-store-key)`,
   );
 }
 

@@ -38,6 +38,12 @@ export class ClusterFormat {
     throw new StoreUnusableError(`${this.link.where} has no cluster named ${this.cluster}: check --cluster`);
   }
 
+  /** Reads one of the cluster's records as it is stored. */
+  async getRecord(name: string): Promise<Uint8Array | undefined> {
+    const bytes = await this.link.callBuffer('HGET', `${clusterTag(this.cluster)}:records`, name);
+    return (bytes as Buffer | null) ?? undefined;
+  }
+
   /** Lists the connected hosts and gateways. Throws StoreUnusableError if the Redis user may not list clients. */
   async clients(): Promise<readonly StoreClient[]> {
     const queryClients = async (what: string) => String(await this.link.call('CLIENT', what));

@@ -1,6 +1,7 @@
 /** `troupe up --hosts` with simulated nodes. The check `distributed` uses real ones. */
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
@@ -181,3 +182,28 @@ withServers('test-cluster --hosts gives the command a distributed cluster, and r
   t.deepEqual([ending, stdout], [0, 'node/node-2 added\n'], stderr);
   t.deepEqual([readdirSync(run.temporary), processesIn(run.temporary)], [[], []]);
 });
+
+withServers(
+  'a replaced store key is restored, and a cluster whose Redis has lost its data does not start',
+  async (t) => {
+    const cluster = await startTroupe(t, { nodes: 1, flags: ['--hosts', '1'], as: { env } });
+    const data = cluster.dataDirectory;
+    const keyFile = path.join(data, 'store.key');
+    const key = readFileSync(keyFile, 'utf8');
+    const replaceKey = (): void => writeFileSync(keyFile, Buffer.alloc(32, 9).toString('base64'));
+    replaceKey();
+    await eventually(() => assert.equal(readFileSync(keyFile, 'utf8'), key));
+    await runTroupe(['backup', 'snapshot', '--data', data], { env });
+    await cluster.stop();
+
+    replaceKey();
+    await (await startTroupe(t, { data, asBefore: true, api: '', as: { env } })).stop();
+    t.is(readFileSync(keyFile, 'utf8'), key);
+
+    rmSync(distributedPath(data, 'redis'), { recursive: true });
+    for (let starts = 0; starts < 2; starts++)
+      await t.throwsAsync(runTroupe(['up', '--data', data], { env }), {
+        message: /lost its store.* restore \S+1-regular/,
+      });
+  },
+);

@@ -278,3 +278,14 @@ asRoot("after `git clean`, a start without sudo refuses to replace root's cluste
   });
   t.deepEqual(readdirSync(project).toSorted(), ['.git', '.troupe']);
 });
+
+asRoot("root neither starts a user's cluster nor changes its settings, until it is handed over", async (t) => {
+  const { link, troupe } = aMachine(t);
+  await troupe(UP);
+  await troupe('down');
+  chownSync(path.join(link, 'cluster-id'), NOBODY, NOBODY);
+  for (const command of ['up --detach', 'settings set --nodes 2'])
+    await t.throwsAsync(troupe(`${command} --data .troupe`), { message: /belongs to user 65534: .* as that user/ });
+  chownSync(path.join(link, 'cluster-id'), 0, 0);
+  await troupe('up --detach');
+});

@@ -1,5 +1,6 @@
 /** The store key of a single node: what it hides, what happens without it, and the files that carry it. */
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
@@ -9,8 +10,10 @@ import type { Secret } from '../../../schemas/meta/object.js';
 import { filesWith } from '../../harness/cluster/files-with.js';
 import { newDataDirectory, runTroupe, startTroupe, TroupeProcess } from '../../harness/cluster/troupe-process.js';
 import { unpack } from '../../harness/releases/release.js';
+import { eventually } from '../../harness/deadlines.js';
 
 const MARKER = 'a value that no file may have';
+const OTHER_KEY = Buffer.alloc(32, 9).toString('base64');
 const SECRETS = '/api/v1/namespaces/default/secrets';
 
 const post = (data: string, where: string, body: object) =>
@@ -39,9 +42,6 @@ test.serial('no file has a Secret, and a start without the right key is refused 
   t.regex((await runTroupe(['backup', 'save', file, '--data', data])).stderr, /contains all of the cluster's secrets/);
   const keyFile = path.join(data, 'store.key');
   const key = readFileSync(keyFile, 'utf8');
-  writeFileSync(keyFile, Buffer.alloc(32).toString('base64'));
-  await t.throwsAsync(runTroupe(['backup', 'snapshot', '--data', data]), { message: /store\.key has another key/ });
-  writeFileSync(keyFile, key);
   await runTroupe(['backup', 'snapshot', '--data', data]);
   await troupe.stop();
   t.deepEqual(filesWith(data, MARKER, btoa(MARKER), 'PRIVATE KEY'), []);
@@ -56,6 +56,7 @@ test.serial('no file has a Secret, and a start without the right key is refused 
   writeFileSync(keyFile, Buffer.alloc(32).toString('base64'));
   t.regex(await refusal(), /store\.key has another key: put/);
   await t.throwsAsync(runTroupe(['backup', 'save', file, '--data', data]), { message: /store\.key has another key/ });
+  await t.throwsAsync(runTroupe(['backup', 'snapshot', '--data', data]), { message: /store\.key has another key/ });
   writeFileSync(keyFile, key.slice(0, 10));
   t.regex(await refusal(), /store\.key is damaged/);
 
@@ -66,6 +67,51 @@ test.serial('no file has a Secret, and a start without the right key is refused 
   await runTroupe(['down', '--data', data]);
   await runTroupe(['restore', snapshot!.file, '--data', other]);
   t.deepEqual([await readSecret(other, 'kept'), await readSecret(other, 'later')], [btoa(MARKER), undefined]);
+});
+
+test.serial('a running cluster restores its key file, and is not stopped while it cannot', async (t) => {
+  const { data, file } = places(t);
+  const keys = [{ name: 'own', secret: Buffer.alloc(32, 1).toString('base64') }];
+  const resources = [{ resources: ['configmaps'], providers: [{ aesgcm: { keys } }] }];
+  const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };
+  writeFileSync(file, JSON.stringify(config));
+  const troupe = await startTroupe(t, { data, flags: ['--encryption-config', file] });
+  const run = (command: string) => runTroupe([command, '--data', data]);
+  const keyFile = path.join(data, 'store.key');
+  const key = readFileSync(keyFile, 'utf8');
+
+  rmSync(keyFile);
+  mkdirSync(keyFile); // No file can take its place.
+  await Promise.all([
+    t.throwsAsync(run('down'), { message: /keeps running.*store\.key lacks the cluster's key/ }),
+    t.throwsAsync(run('restart'), { message: /keeps running.*store\.key lacks the cluster's key/ }),
+    t.throwsAsync<Error & { stdout: string }>(run('doctor')).then(({ stdout }) => t.regex(stdout, /bad +store key/)),
+  ]);
+  rmSync(keyFile, { recursive: true });
+  await eventually(() => assert.equal(readFileSync(keyFile, 'utf8'), key));
+
+  rmSync(file);
+  await t.throwsAsync(run('down'), { message: /keeps running.*--encryption-config, is missing/ });
+  writeFileSync(keyFile, OTHER_KEY);
+  await troupe.stop();
+  t.is(readFileSync(keyFile, 'utf8'), key);
+  t.regex(filesWith(data, OTHER_KEY).join(), /^store\.key\.replaced-\w+$/);
+  await runTroupe(['down', '--purge', '--data', data]);
+  t.false(existsSync(data));
+});
+
+test.serial('a cluster whose store is gone does not start empty, and its snapshot restores it', async (t) => {
+  const { data } = places(t);
+  const troupe = await startTroupe(undefined, { data });
+  await createSecret(data, 'kept');
+  await runTroupe(['backup', 'snapshot', '--data', data]);
+  await troupe.stop();
+  rmSync(path.join(data, 'store'), { recursive: true });
+  const { output } = await new TroupeProcess({ data }).ended();
+  t.regex(output, /^troupe: .* has lost its store.* restore \S+1-regular-.*\n$/);
+  t.false(existsSync(path.join(data, 'store')));
+  await runTroupe(['restore', listSnapshots(data)[0]!.file, '--data', data]);
+  t.is(await readSecret(data, 'kept'), btoa(MARKER));
 });
 
 test.serial('the saved file of a cluster with backups has no key, and opens with the recovery file', async (t) => {

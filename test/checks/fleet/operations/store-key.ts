@@ -51,6 +51,15 @@ export const storeKey: Scenario = async (lab, progress) => {
     }
   });
 
+  await progress.step('replaced and deleted keys are restored', async () => {
+    const readKeys = (): string => shell(m1, 'cd /etc/troupe; cat store.key tls/ca.key redis-admin.password');
+    const keys = readKeys();
+    const replace = 'head -c 32 /dev/urandom | base64 > /etc/troupe/store.key';
+    shell(m1, `${replace}; rm /etc/troupe/tls/ca.key /etc/troupe/redis-admin.password`);
+    await eventually(() => assert.equal(readKeys(), keys));
+    shell(m1, replace); // The snapshot below must have the right key, whichever process restores it.
+  });
+
   await progress.step('a snapshot is restored on a new machine', async () => {
     await mustRunOn(m1, 'backup', 'snapshot');
     copyFileSync(listSnapshots(m1.fileIn(DATA.slice(1))).at(-1)!.file, m3.fileIn('var/lib/snapshot'));

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -34,4 +34,14 @@ test('an unreadable run file does not count as a stopped cluster, and down keeps
 test("a start after another user's names the cause and the fix", (t) => {
   const data = aDirectoryWithUnreadable(t, 'last-start.json');
   t.regex(errorOf('node/data-directory', 'assertStartable', data), /last-start\.json: if another user .* sudo\n$/);
+});
+
+test("down fails for a link into another user's directory", (t) => {
+  const project = aDirectoryWithUnreadable(t, 'file');
+  const [home, data] = [path.join(project, 'home'), path.join(project, '.troupe')];
+  mkdirSync(home, { mode: 0 });
+  symlinkSync(path.join(home, '.troupe'), data);
+  for (const purge of [false, true])
+    t.regex(errorOf('lifecycle/down', 'down', { data, purge, yes: true }), /another user's directory: .* with sudo\n$/);
+  chmodSync(home, 0o700);
 });
