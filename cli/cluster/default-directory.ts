@@ -121,7 +121,10 @@ export async function prepareDefaultDirectory(): Promise<string> {
     if (existsSync(found)) await removeLeftover({ ...known, project });
     return found;
   }
-  if (existsSync(found)) return found;
+  if (existsSync(found)) {
+    (await import('./hidden-cluster.js')).assertNoHiddenCluster(project);
+    return found;
+  }
   if (targetOfLink(found) !== undefined)
     throw new Error(`${found} is a link to another user's directory: run as that user, for example with sudo`);
   if (!hasLastingState(project)) return found;

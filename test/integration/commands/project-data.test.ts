@@ -289,3 +289,14 @@ asRoot("root neither starts a user's cluster nor changes its settings, until it 
   chownSync(path.join(link, 'cluster-id'), 0, 0);
   await troupe('up --detach');
 });
+
+test.serial('a directory in the place of a deleted link does not replace the cluster', async (t) => {
+  const { link, homes, troupe } = aMachine(t);
+  await troupe(UP);
+  await troupe('down');
+  const data = realpathSync(link);
+  rmSync(link);
+  mkdirSync(path.join(link, 'manifests'), { recursive: true });
+  await t.throwsAsync(troupe(UP), { message: /without a cluster, and hides this project's cluster in \// });
+  t.deepEqual(homes(), [data]);
+});
