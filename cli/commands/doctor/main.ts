@@ -119,7 +119,6 @@ function assertRunning(directory: string, runs: boolean): void {
   );
 }
 
-/** Checks only the directory and the kubeconfig: a user who cannot enter the directory can read nothing in it. */
 async function storeKeyFindings(directory: string): Promise<Finding[]> {
   const cause = await findLostStoreKey(directory);
   return cause === undefined
@@ -127,6 +126,7 @@ async function storeKeyFindings(directory: string): Promise<Finding[]> {
     : [bad('store key', cause, 'fix that, or put a copy there, before the cluster stops')];
 }
 
+/** Checks only the directory and the kubeconfig: a user who cannot enter the directory can read nothing in it. */
 function fileFindings(directory: string): Finding[] {
   const found = [
     modeFinding('data folder', directory),
