@@ -126,7 +126,8 @@ test('unchanged manifests run once in each site, with its overrides, hostnames a
 });
 
 test('a Job that fails in its sites fails the Placement until it is deleted', async (t) => {
-  const template = templateOf('broken', { restartPolicy: 'Never' }, { command: ['false'] });
+  const { metadata, spec } = templateOf('broken', { restartPolicy: 'Never' });
+  const template = { metadata: { ...metadata, annotations: { 'simulated.troupe.dev/exit-code': '1' } }, spec };
   await kubectl.apply(objectOf('batch/v1')('Job', 'broken', { template, backoffLimit: 0 }));
   const pending = () => kubectl.ok('get placement/default -o jsonpath={.status.pending[*].message}');
   t.regex(await until(pending, (text) => text.includes('a, b, c')), /the Job failed in a, b, c/);
