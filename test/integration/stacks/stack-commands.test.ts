@@ -110,10 +110,11 @@ on('a stack whose script has run once is ready, also after a restart', async (t,
     () => troupe.kubectl.in('seeded').get('deployment seed'),
     ({ spec }) => spec.replicas === 0,
   );
-  await until(
+  const listed = await until(
     () => elsewhere.ok('ls'),
-    ({ stdout }) => /^seeded +seeded +ready/m.test(stdout),
+    ({ stdout }) => !stdout.includes('not ready'),
   );
+  t.regex(listed.stdout, /^seeded +seeded +ready/m);
 });
 
 on('--file selects the stack of any command, but never limits --volumes', async (t, { troupe }) => {
