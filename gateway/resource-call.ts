@@ -106,6 +106,8 @@ export interface SecuritySettings {
   readonly caPem: string;
   readonly isAudited: boolean;
   readonly isEncrypted: boolean;
+  /** Whether the last reload has refused the file of `--encryption-config`. */
+  readonly isKeyFileRefused?: boolean;
 }
 
 export interface ResourceCall {

@@ -104,8 +104,8 @@ export interface ControllerRegistryDependencies {
   readonly builtInMetrics?: BuiltInMetricsDependencies;
   /** Without it, StorageVersionMigrations are ignored. */
   readonly toStorageVersion?: ToStorageVersion;
-  /** Cluster-wide records, which mark one-time actions as done. */
-  readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent'>;
+  /** Cluster-wide records, which mark one-time actions as done, and the state of the store's encryption. */
+  readonly records: Pick<SnapshotStore, 'getRecord' | 'putRecordIfAbsent' | 'reloadEncryption' | 'countOutdated'>;
   readonly tokens: SecretTokens;
   readonly ca: CertificateAuthority;
   /** This and the next two: the aggregated APIs, a client for their servers, and the front proxy's certificates. */
@@ -199,7 +199,9 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [
       new CustomCleanupController(namespaceGuards),
-      ...(dependencies.toStorageVersion ? [new StorageMigrationController(kinds, dependencies.toStorageVersion)] : []),
+      ...(dependencies.toStorageVersion
+        ? [new StorageMigrationController(kinds, dependencies.toStorageVersion, records)]
+        : []),
     ]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
     byNamespace(() => [new ClaimProtectionController(), local(new UnusedClaimsController(), 'persistentvolumeclaims')]),

@@ -18,6 +18,7 @@ import { createPrivateDirectory } from './private-directory.js';
 import { ensureFleetStoreKey } from '../state/fleet-store-key.js';
 import type { BackupKey } from './backup-seal.js';
 import { hasAdoptedKey } from '../../runtime/snapshots/encryption/store-key.js';
+import { ENCRYPTION_FLAG, rulesOf } from '../settings/setting-changes.js';
 
 const API_DEADLINE_MS = 5_000;
 
@@ -48,6 +49,7 @@ export async function backup(
   try {
     const [store, whole] = [path.join(own, 'store.copy'), path.join(own, 'whole')];
     const metadata = await copy(store, warn);
+    await assertRestorable(metadata, store);
     const keys = (await chooseKeys?.(metadata, store)) ?? [];
     await writeBackup(whole, metadata, store, keys);
     renameDurablySync(whole, file);
@@ -55,6 +57,16 @@ export async function backup(
   } finally {
     rmSync(own, { recursive: true });
   }
+}
+
+/** The user may have edited the file of keys since the start. A fleet's file changes only by a restart, which checks it. */
+async function assertRestorable(metadata: AnyMetadata, storeFile: string): Promise<void> {
+  const rules = 'fleet' in metadata || !metadata.start ? [] : rulesOf(metadata.start);
+  if (rules.length === 0) return;
+  const { checkCopyKeys } = await import('./check-copy-keys.js');
+  await checkCopyKeys(storeFile, metadata, rules, `the file of ${ENCRYPTION_FLAG}`).catch((error: Error) => {
+    throw new Error(`the backup could not be restored: ${error.message}`);
+  });
 }
 
 export const copyFleet =

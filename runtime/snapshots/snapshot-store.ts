@@ -317,6 +317,15 @@ export interface SnapshotStore {
    */
   kmsError?(): string | undefined;
 
+  /** Why the last reload has refused the file of `--encryption-config`, in one line. Absent without encryption. */
+  encryptionError?(): string | undefined;
+
+  /** Reloads that file now, and resolves with `encryptionError`. Never rejects. Absent without encryption. */
+  reloadEncryption?(): Promise<string | undefined>;
+
+  /** Counts the objects of the type for which `isOutdated` is true. Absent without encryption. */
+  countOutdated?(type: StoreType): Promise<number>;
+
   /** Whether this process would encrypt an object of the type. Absent without encryption. */
   encrypts?(type: StoreType): boolean;
 

@@ -32,6 +32,7 @@ export const problemReasons = {
   UnknownMachine: ['UnknownMachine', 'critical'],
   UnknownVolumes: ['UnknownVolumes', 'warning'],
   LimitsNotEnforced: ['LimitsNotEnforced', 'warning'],
+  EncryptionConfigRefused: ['EncryptionConfigRefused', 'critical'],
   SecretsNotEncrypted: ['SecretsNotEncrypted', 'warning'],
   SecretsOnDisk: ['SecretsOnDisk', 'warning'],
   FaultInjected: ['FaultInjected', 'warning'],

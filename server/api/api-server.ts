@@ -181,6 +181,7 @@ export class ApiServerFactory {
       caPem: server.tls.caPem,
       isAudited: audited !== undefined,
       isEncrypted: await isEncrypted(this.ports.store),
+      isKeyFileRefused: this.ports.store.encryptionError?.() !== undefined,
     });
     const secured = { audited, anonymous, authorizer, readSecuritySettings };
     const server: GatewayServer = new GatewayServer({ ...options, ...added, ...secured, metrics, traced }, tls);

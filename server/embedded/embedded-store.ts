@@ -37,14 +37,17 @@ export async function openEmbeddedStore(
   let store = await LmdbStore.open(opening);
   try {
     const secret = await prepareKey(store, keyFile, random);
+    const ports = { clock, random, logger, storeKey: { file: keyFile, secret } };
     let isCurrent = await hasCurrentVersion(store);
     if (!isCurrent && snapshotBeforeUpgrade) {
-      await store.close();
+      // A start that lacks a key must leave the store in a format that the previous version opens.
+      const checked = await encryption.wrap(store, { ...ports, readOnly: true });
+      await checked.close();
       isCurrent = await upgradeStore({ ...opening, random, secret }, snapshotBeforeUpgrade, context);
       store = await LmdbStore.open(opening);
       if (isCurrent) await recordVersion(store);
     }
-    const encrypted = await encryption.wrap(store, { clock, random, logger, storeKey: { file: keyFile, secret } });
+    const encrypted = await encryption.wrap(store, ports);
     cleanups.push(() => encrypted.close(), keepStoreKey(keyFile, secret, context));
     return encrypted;
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   done,
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
+import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { StatusError } from '../../../schemas/errors.js';
@@ -28,6 +29,8 @@ import type { MigrationPass, ToStorageVersion } from './migration-pass.js';
 /** The resource's CRD may be applied together with the migration, so an unknown resource fails only after a while. */
 const UNKNOWN_RESOURCE_WAIT_MS = 60_000;
 const RECHECK_MS = 2_000;
+/** Half the time after which every host has reloaded the encryption configuration. */
+const RELOAD_WAIT_MS = 5_000;
 /** Leaves room for other writes between batches. */
 const PAUSE_MS = 50;
 /** Validation and admission would refuse the same write again. */
@@ -64,6 +67,7 @@ export class StorageMigrationController implements Controller {
   constructor(
     private readonly kinds: KindCatalog,
     private readonly toStorageVersion: ToStorageVersion,
+    private readonly store: Pick<SnapshotStore, 'reloadEncryption' | 'countOutdated'>,
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
@@ -89,9 +93,12 @@ export class StorageMigrationController implements Controller {
       if (ageMs < UNKNOWN_RESOURCE_WAIT_MS) return again(RECHECK_MS);
       return report(finished('Failed', `this cluster stores no resource ${migratedTypeOf(migration)}`));
     }
+    // The user may have changed the key a moment ago.
+    const refusal = await this.store.reloadEncryption?.();
+    if (refusal !== undefined) return this.#wait(migration, `--encryption-config was refused: ${refusal}`, client);
     const pass = await this.#passOf(migration, kind.type);
     try {
-      if (await pass.advance(client)) return await report(finished('Succeeded', pass.progress));
+      if (await pass.advance(client)) return await this.#finish(migration, kind.type, pass, client);
     } catch (error) {
       const message = `${pass.progress}; ${messageOf(error)}`.slice(0, MESSAGE_CHARACTERS_MAX);
       if (error instanceof StatusError && FINAL_CODES.includes(error.code)) return report(finished('Failed', message));
@@ -100,6 +107,21 @@ export class StorageMigrationController implements Controller {
     }
     await report(running(pass.progress));
     return again(PAUSE_MS);
+  }
+
+  /** Each object is written by its own host, which may not have the new key in first place yet. */
+  async #finish(migration: KubeObject, type: string, pass: MigrationPass, client: ResourceClient): Promise<Outcome> {
+    const outdated = (await this.store.countOutdated?.(type)) ?? 0;
+    if (outdated === 0) return this.#report(migration, finished('Succeeded', pass.progress), client);
+    const cause = `${outdated} objects still have another key: all hosts need the same --encryption-config`;
+    return this.#wait(migration, cause, client);
+  }
+
+  /** The migration then starts again, because the key may have changed. */
+  async #wait(migration: KubeObject, cause: string, client: ResourceClient): Promise<Outcome> {
+    this.#passes.delete(migration.metadata.uid);
+    await this.#report(migration, running(cause.slice(0, MESSAGE_CHARACTERS_MAX)), client);
+    return again(RELOAD_WAIT_MS);
   }
 
   async #passOf({ metadata: { uid, name } }: StorageVersionMigration, type: string): Promise<MigrationPass> {

@@ -47,7 +47,7 @@ function findSnapshotCluster({ fleet, data }: OwnClusterOptions): LocalCluster {
   return found !== undefined && readLayout(found) ? { data: found } : requireOwnCluster({ fleet, data });
 }
 
-async function copierOf(cluster: LocalCluster): Promise<CopyCluster> {
+export async function copierOf(cluster: LocalCluster): Promise<CopyCluster> {
   if (cluster.fleet || !readLayout(cluster.data)) return copyCluster(cluster, { mayOmitFlags: true });
   const { copyDistributed } = await import('../../../fleet/distributed/own-store.js');
   const { runningStoreFlags } = await import('../../../fleet/distributed/store-flags.js');

@@ -10,7 +10,7 @@ import { stderr } from '../../../server/process/terminal.js';
 import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { isLocal, refuseElsewhere, requireLocal } from '../../cluster/require-cluster.js';
 import { findLostKey } from '../../../server/lifecycle/lost-keys.js';
-import { runningCluster } from '../../../server/process/run-file.js';
+import { type RunFile, runningCluster } from '../../../server/process/run-file.js';
 
 /** `data` is undefined unless the user gave the flag. */
 export async function runDown(data: string | undefined, options: DownOptions): Promise<void> {
@@ -30,11 +30,16 @@ export async function runDown(data: string | undefined, options: DownOptions): P
 
 async function assertKeepsKeys(data: string): Promise<void> {
   const run = existsSync(data) ? runningCluster(data) : undefined;
-  const cause = run && (await findLostKey(data, run));
+  const cause = run && ((await findLostKey(data, run)) ?? (await findRemovedKey(data, run)));
   if (cause === undefined) return;
   throw new Error(
     `the cluster keeps running, because it may have the only copy of a key: ${cause}. Put the file back, or export the Secrets with kubectl; --yes stops it anyway`,
   );
+}
+
+async function findRemovedKey(data: string, { flags }: RunFile): Promise<string | undefined> {
+  const file = flags?.['--encryption-config'];
+  return file === undefined ? undefined : (await import('../backup/missing-key.js')).findMissingKey(data, file);
 }
 
 async function readEngineClaims(dataDirectory: string): Promise<string[]> {

@@ -63,6 +63,10 @@ export async function openRestarter(
   // The paths in a configuration file start at the working directory.
   const cwd = config === undefined ? process.cwd() : state.last.cwd;
   if (!existsSync(cwd)) throw new Error(`${cwd}, where the cluster was started, no longer exists: create it again`);
+  const checkStart = async (flags: SettingFlags): Promise<void> => {
+    await checkFlags(flags);
+    await assertHasKeys(data, flags['--encryption-config']?.at(-1) ?? run.flags?.['--encryption-config']);
+  };
   return {
     assertChangeable(flag) {
       const restart = commandLine('restart', dataFlag(data));
@@ -74,14 +78,21 @@ export async function openRestarter(
       const lostKey = await findLostStoreKey(data);
       if (lostKey !== undefined) throw new Error(lostKey);
       // A unit may pass other flags by now.
-      if (unit) return checkFlags({ ...pickFlags(settings, (flag) => !(flag in state.typed)), ...pending });
+      if (unit) return checkStart({ ...pickFlags(settings, (flag) => !(flag in state.typed)), ...pending });
       if (config === undefined || !('--config' in typed))
-        return checkFlags({ ...readKeptConfigFile(kept, data), ...settings, ...pending, ...flagsToRepeat(typed) });
+        return checkStart({ ...readKeptConfigFile(kept, data), ...settings, ...pending, ...flagsToRepeat(typed) });
       const inFile = parseFlagValues(flagsInFile(createUpParser(), config), cwd);
-      return checkFlags({ ...settings, ...pending, ...inFile, ...flagsToRepeat(typed) });
+      return checkStart({ ...settings, ...pending, ...inFile, ...flagsToRepeat(typed) });
     },
     restart: (typed) => (unit ? restartUnit(unit, data, progress) : restartDetached(data, typed, cwd, progress)),
   };
+}
+
+/** The running process may have the only copy of a key that was removed from the file. */
+async function assertHasKeys(data: string, file: string | undefined): Promise<void> {
+  if (file === undefined) return;
+  const cause = await (await import('../backup/missing-key.js')).findMissingKey(data, file);
+  if (cause !== undefined) throw new Error(cause);
 }
 
 function assertOwnProcess(data: string): void {

@@ -28,6 +28,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   NeighborUnreachable: 'Neighbor unreachable',
   WaitsForMachine: 'Waits for a machine',
   LimitsNotEnforced: 'Limits not enforced',
+  EncryptionConfigRefused: 'Encryption configuration refused',
   SecretsNotEncrypted: 'Secrets not encrypted',
   SecretsOnDisk: 'Secrets on disk',
   FaultInjected: 'Fault injected',

@@ -11,7 +11,10 @@ import type { ProblemScope } from './problem-scope.js';
 
 export interface ContainmentSources extends Contained {
   readonly records?:
-    | Pick<SnapshotStore, 'getRecord' | 'unreachableServers' | 'writeWarnings' | 'encrypts' | 'format'>
+    | Pick<
+        SnapshotStore,
+        'getRecord' | 'unreachableServers' | 'writeWarnings' | 'encrypts' | 'encryptionError' | 'format'
+      >
     | undefined;
 }
 

@@ -18,6 +18,7 @@ import { findFailingRoutes } from './route-findings.js';
 import type { RuleResults } from './rule-search.js';
 import { findServicesWithoutPods } from './service-findings.js';
 import type { ServiceSurvey } from './service-survey.js';
+import { KeyFileReports } from './key-file-reports.js';
 import { StoreKeyReports } from './store-key-reports.js';
 import type { StoreServerReports } from './store-server-reports.js';
 import { UnknownVolumes } from './unknown-volumes.js';
@@ -50,6 +51,7 @@ export function createDetectors(
   const unknownVolumes = bus && new UnknownVolumes(bus, clock);
   const unmigrated = new UnmigratedObjects(caches);
   const storeKey = new StoreKeyReports(records);
+  const keyFile = new KeyFileReports(records);
 
   /** A node's answer may be newer than the start of the search, so the time is read again. */
   const inObjects =
@@ -87,6 +89,7 @@ export function createDetectors(
     'rejected writes': async ({ nowMs }) => storeServers.findRejections(nowMs),
     'expiring certificates': ({ scope, nowMs }) => reportExpiringCertificates(deps.readApiCertificates, scope, nowMs),
     'a store without a key': ({ scope, nowMs }) => storeKey.find(scope, nowMs),
+    'a refused encryption configuration': ({ scope, nowMs }) => keyFile.find(scope, nowMs),
   };
 }
 

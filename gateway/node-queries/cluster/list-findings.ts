@@ -7,7 +7,7 @@ import {
   type ObservedCertificate,
   RENEWED_BY,
 } from '../../../schemas/findings/certificate-status.js';
-import { ok } from '../../../schemas/findings/finding.js';
+import { bad, type Finding, ok } from '../../../schemas/findings/finding.js';
 import type { FindingList } from '../../../schemas/findings/finding-list.js';
 import type { Binding, Namespace, Role } from '../../../schemas/findings/permissions.js';
 import { auditIsOff, encryptionIsOff } from '../../../schemas/findings/settings.js';
@@ -31,12 +31,23 @@ export async function listFindings(call: QueryCall): Promise<ApiResponse> {
   const [access, settings] = await Promise.all([readAccessFacts(deps), deps.readSecuritySettings()]);
   const findings = [
     ...judgeAccess(access, start),
-    settings.isEncrypted ? ok('encryption', 'Secrets are encrypted at rest') : encryptionIsOff(),
+    judgeEncryption(settings),
     settings.isAudited ? ok('audit', 'requests are logged according to the audit policy') : auditIsOff(start),
   ];
   const nowMs = deps.clock.now();
   const certificates = observeCertificates(settings).map((observed) => getCertificateStatus(observed, nowMs));
   return jsonResponse(200, { time: formatTime(nowMs), findings, certificates } satisfies FindingList);
+}
+
+/** The cause of a refusal names Secrets, so only the problem has it. */
+function judgeEncryption({ isEncrypted, isKeyFileRefused }: SecuritySettings): Finding {
+  if (isKeyFileRefused)
+    return bad(
+      'encryption',
+      'the file of --encryption-config was refused, and the next start may fail with it',
+      'correct the file before the cluster stops; `troupe problems` shows the cause',
+    );
+  return isEncrypted ? ok('encryption', 'Secrets are encrypted at rest') : encryptionIsOff();
 }
 
 async function readAccessFacts({ caches, authorizer, anonymous }: GatewayDependencies): Promise<AccessFacts> {

@@ -14,6 +14,10 @@ export interface KeySource {
   reportUnreadable(error: MissingKeyError): void;
   /** The current problem with a KMS plugin, if there is one. */
   readonly kmsError?: string | undefined;
+  /** Why the configuration file is not in effect, or would not start a process. */
+  readonly reloadError?: string | undefined;
+  /** Applies a changed configuration file now. Never rejects. */
+  reload?(): Promise<void>;
   /** Called when the store is closed. */
   close(): void;
 }
@@ -47,6 +51,18 @@ function writeOverrides(store: SnapshotStore, keys: KeySource): Overrides {
     commit: (type, entries) => store.commit(type, encrypt(type, entries)),
     commitAll: (batches) => store.commitAll(new Map([...batches].map(([type, all]) => [type, encrypt(type, all)]))),
     kmsError: () => keys.kmsError,
+    encryptionError: () => keys.reloadError,
+    async reloadEncryption() {
+      await keys.reload?.();
+      return keys.reloadError;
+    },
+    async countOutdated(type) {
+      if (!keys.ring.isNamed(type)) return 0;
+      let count = 0;
+      for await (const page of store.load(type))
+        count += page.filter(({ bytes }) => keys.ring.isOutdated(type, bytes)).length;
+      return count;
+    },
     decryptionKeys: () => keys.ring.readers,
     encrypts: (type) => keys.ring.encrypts(type),
     writeBlocker: (type) => keys.ring.writeBlocker(type),

@@ -60,10 +60,9 @@ export class KeyRing {
     private readonly old: readonly RingKey[],
   ) {}
 
-  /** Creates a ring. The keys of the previous ring, `before`, remain available for decryption. */
-  static async of(rules: readonly EncryptionRule[], random: Random, before?: KeyRing): Promise<KeyRing> {
+  static async of(rules: readonly EncryptionRule[], random: Random): Promise<KeyRing> {
     const made = await Promise.all(rules.map((rule) => ringRule(rule, random)));
-    return new KeyRing(made, distinct(before?.all ?? []));
+    return new KeyRing(made, []);
   }
 
   /** Returns a ring that encrypts like this one, and also decrypts with the keys of `other`. */

@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
-import type { SnapshotStore } from '../snapshot-store.js';
+import { type SnapshotStore, StoreUnusableError } from '../snapshot-store.js';
 import { encryptedStore } from './encrypted-store.js';
 import type { EncryptionRule } from './encryption-configuration.js';
 import { assertOthersCanDecrypt, checkRecordedKeys, type PeerKeys, recordKeys } from './recorded-keys.js';
@@ -37,6 +37,15 @@ export interface EncryptionPorts {
 }
 
 const reloadEveryMs = 10_000;
+/** A file that lacks a key is checked again less often, because the check reads the whole store. */
+const RESCAN_MS = 60_000;
+
+interface Refusal {
+  readonly text: string;
+  readonly error: StoreUnusableError;
+  readonly untilMs: number;
+}
+
 /** How often a process that writes looks whether the store has adopted its store key. */
 export const ADOPTION_POLL_MS = 2_000;
 
@@ -71,6 +80,13 @@ class Encryption {
   #hasAdoptedKey = false;
   /** The last reload error, which is remembered so that it is logged only once. */
   #lastError = '';
+  #refusal: Refusal | undefined;
+  /** After a reload, the store is checked once more, for writes with a removed key that the first check has missed. */
+  #needsRecheck = false;
+  /** Whether the text in effect has passed its last check. */
+  #isVerified = true;
+  /** Reloads run one at a time. Never rejects. */
+  #lastTask: Promise<void> = Promise.resolve();
   /** The missing keys that have been logged. */
   readonly #reportedKeys = new Set<string>();
   #services: KeyServices | undefined;
@@ -90,6 +106,20 @@ class Encryption {
     return this.#services?.lastError;
   }
 
+  get reloadError(): string | undefined {
+    return this.#lastError.split('\n')[0] || undefined;
+  }
+
+  async reload(): Promise<void> {
+    const { file } = this;
+    if (file) await this.#enqueue(() => this.#tryReload(file));
+  }
+
+  #enqueue(task: () => Promise<void>): Promise<void> {
+    this.#lastTask = this.#lastTask.then(task);
+    return this.#lastTask;
+  }
+
   async start(): Promise<void> {
     const { file, store, ports } = this;
     this.#text = file?.read() ?? '';
@@ -107,8 +137,14 @@ class Encryption {
     return storeKey?.secret !== undefined && !readOnly && !this.#hasAdoptedKey;
   }
 
-  /** Builds a key ring. The KMS code is loaded only if a provider needs it, which is rare. */
+  /** Builds a key ring that also decrypts with the keys of the current one. */
   async #createRing(rules: readonly EncryptionRule[]): Promise<KeyRing> {
+    const ring = await this.#createStartRing(rules);
+    return this.#ring ? ring.withReadersOf(this.#ring) : ring;
+  }
+
+  /** Builds the key ring that a new process would have. The KMS code is loaded only if a provider needs it. */
+  async #createStartRing(rules: readonly EncryptionRule[]): Promise<KeyRing> {
     const { store, ports } = this;
     let known = rules;
     if (rules.some(({ providers }) => providers.some(({ service }) => service))) {
@@ -116,8 +152,8 @@ class Encryption {
       known = await this.#services.resolve(rules);
     }
     const secret = ports.storeKey?.secret;
-    if (secret && this.#hasAdoptedKey) return KeyRing.of(withStoreKey(known, secret), ports.random, this.#ring);
-    const ring = await KeyRing.of(known, ports.random, this.#ring);
+    if (secret && this.#hasAdoptedKey) return KeyRing.of(withStoreKey(known, secret), ports.random);
+    const ring = await KeyRing.of(known, ports.random);
     return secret ? ring.withReadersOf(await KeyRing.of([storeKeyRule(secret)], ports.random)) : ring;
   }
 
@@ -142,13 +178,15 @@ class Encryption {
   #scheduleReload(): void {
     if (this.#closed || !(this.file ?? this.#awaitsAdoption)) return;
     this.#timer = this.ports.clock.after(this.#awaitsAdoption ? ADOPTION_POLL_MS : reloadEveryMs, () => {
-      void this.#refresh().finally(() => this.#scheduleReload());
+      void this.#enqueue(() => this.#refresh()).finally(() => this.#scheduleReload());
     });
   }
 
   async #refresh(): Promise<void> {
+    const { file } = this;
     if (this.#awaitsAdoption) await this.#followAdoption();
-    if (this.file) await this.#reload(this.file);
+    if (this.#needsRecheck) this.#isVerified = false;
+    if (file) await this.#tryReload(file);
   }
 
   async #followAdoption(): Promise<void> {
@@ -162,29 +200,51 @@ class Encryption {
     }
   }
 
+  /** Switches to a changed file if a start would accept it. Throws otherwise. */
+  async #applyFile(file: EncryptionFile): Promise<void> {
+    const text = file.read();
+    const isChanged = text !== this.#text;
+    if (!isChanged && this.#isVerified) return;
+    const ring = await this.#createStartRing(file.parse(text));
+    // Otherwise hosts that get the same new file would wait for each other forever.
+    this.#ring = this.ring.withReadersOf(ring);
+    await this.#assertDecryptsStore(ring, file, text);
+    if (isChanged) {
+      await this.#assertPeersCanDecrypt(ring);
+      await this.#use(ring.withReadersOf(this.ring));
+      this.#text = text;
+      this.ports.logger.info({ file: file.name }, 'reloaded the encryption configuration');
+    }
+    this.#isVerified = true;
+    this.#needsRecheck = isChanged;
+  }
+
+  /** Throws StoreUnusableError if the store needs a key that the file's text lacks. */
+  async #assertDecryptsStore(ring: KeyRing, file: EncryptionFile, text: string): Promise<void> {
+    const { clock } = this.ports;
+    if (this.#refusal?.text === text && clock.monotonic() < this.#refusal.untilMs) throw this.#refusal.error;
+    this.#refusal = undefined;
+    try {
+      // The record keeps the removed keys, because other hosts may still encrypt with them.
+      await checkRecordedKeys(this.store, ring, file.name, true);
+    } catch (error) {
+      if (error instanceof StoreUnusableError) this.#refusal = { text, error, untilMs: clock.monotonic() + RESCAN_MS };
+      throw error;
+    }
+  }
+
   /** Reloads the file and the KMS keys. If that fails, the current configuration stays in effect. */
-  async #reload(file: EncryptionFile): Promise<void> {
-    const { logger } = this.ports;
+  async #tryReload(file: EncryptionFile): Promise<void> {
     try {
       // Also while a changed file cannot be used, because writes stop if the KMS is not checked.
       if (await this.#services?.refresh()) await this.#use(await this.#createRing(file.parse(this.#text)));
-      const text = file.read();
-      if (text === this.#text) {
-        this.#lastError = '';
-        return;
-      }
-      const ring = await this.#createRing(file.parse(text));
-      // Otherwise hosts that get the same new file would wait for each other forever.
-      this.#ring = this.ring.withReadersOf(ring);
-      await this.#assertPeersCanDecrypt(ring);
-      await this.#use(ring);
-      this.#text = text;
+      await this.#applyFile(file);
       this.#lastError = '';
-      logger.info({ file: file.name }, 'reloaded the encryption configuration');
+      this.#refusal = undefined;
     } catch (error) {
       const { message } = error as Error;
       if (message !== this.#lastError)
-        logger.warn(
+        this.ports.logger.warn(
           { file: file.name, error: message },
           'failed to reload the encryption configuration; keeping the current one',
         );

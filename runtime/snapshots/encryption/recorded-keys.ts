@@ -10,10 +10,10 @@ import { secretRecords } from './secret-records.js';
 const namedMax = 3;
 const logPageEntries = 1_000;
 
-const isSame = (key: KeyIdentity, other: KeyIdentity): boolean =>
+export const isSame = (key: KeyIdentity, other: KeyIdentity): boolean =>
   key.prefix === other.prefix && key.fingerprint === other.fingerprint;
 
-async function readRecordedKeys(store: Pick<SnapshotStore, 'getRecord'>): Promise<readonly KeyIdentity[]> {
+export async function readRecordedKeys(store: Pick<SnapshotStore, 'getRecord'>): Promise<readonly KeyIdentity[]> {
   const bytes = await store.getRecord(keysRecord);
   return bytes ? (JSON.parse(Buffer.from(bytes).toString()) as KeyIdentity[]) : [];
 }
@@ -70,11 +70,20 @@ export async function checkRecordedKeys(
   const recorded = await readRecordedKeys(store);
   const present = recorded.filter((key) => ring.identities.some((known) => isSame(key, known)));
   if (present.length === recorded.length) return;
+  await assertDecryptsAll(store, ring, fileName);
+  if (!readOnly && !(await isInLog(store, ring))) await write(store, present);
+}
+
+/** Reads the whole store. Throws StoreUnusableError if an object or record needs a key that the ring lacks. */
+export async function assertDecryptsAll(
+  store: SnapshotStore,
+  ring: Pick<KeyRing, 'missingKey'>,
+  fileName: string | undefined,
+): Promise<void> {
   const unreadable = new UnreadableObjects(ring);
   await checkObjects(store, unreadable);
   await checkRecords(store, unreadable);
   if (unreadable.count > 0) throw new StoreUnusableError(unreadable.describe(fileName));
-  if (!readOnly && !(await isInLog(store, ring))) await write(store, present);
 }
 
 /** Collects the objects that no key in the ring can decrypt. */
@@ -83,7 +92,7 @@ class UnreadableObjects {
   readonly #first: string[] = [];
   count = 0;
 
-  constructor(private readonly ring: KeyRing) {}
+  constructor(private readonly ring: Pick<KeyRing, 'missingKey'>) {}
 
   check(type: string, bytes: Uint8Array, context: string): void {
     const key = this.ring.missingKey(type, bytes, context);

@@ -64,5 +64,17 @@ check(
     for (const line of [/^ok {4}certificate: API server: /m, /^look {2}Redis: rights: /m, /^ok {4}NATS: TLS: /m])
       t.regex(stdout, line);
     t.is(await k.ok('get secret login -o jsonpath={.data.word}'), btoa('in-the-open'));
+
+    const migrate = async (name: string) => {
+      const type = { apiVersion: 'storagemigration.k8s.io/v1', kind: 'StorageVersionMigration' };
+      const spec = { resource: { group: '', resource: 'secrets' } };
+      await k.ok('create -f -', { input: JSON.stringify({ ...type, metadata: { name }, spec }) });
+      await k.ok(`wait storageversionmigration ${name} --for condition=Succeeded --timeout 60s`);
+    };
+    for (let i = 0; i < 6; i++) await k.ok(`create secret generic spread-${i} --from-literal=a=b`);
+    writeKeys('key1', 'key2');
+    await migrate('before-the-hosts-reload');
+    writeKeys('key1');
+    await migrate('only-if-no-object-needs-key2');
   },
 );

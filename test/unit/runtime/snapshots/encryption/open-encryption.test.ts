@@ -15,7 +15,10 @@ import { loadAll, owned, put, revisionOf, text } from '../../../../contract/stor
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { adoptStoreKey, type StoreKey } from '../../../../../runtime/snapshots/encryption/store-key.js';
 
-/** Parses a file such as `key2 key1`: both keys can decrypt, and the first encrypts. `-` is the identity provider. */
+/**
+ * Parses a file such as `key2 key1`: both keys can decrypt, and the first encrypts. `-` is the identity provider, and
+ * `key1*` is another secret with the name `key1`.
+ */
 function rulesOf(text: string): readonly EncryptionRule[] {
   if (text === 'broken') throw new Error('FILE: broken');
   const providers = text
@@ -24,7 +27,7 @@ function rulesOf(text: string): readonly EncryptionRule[] {
       (name): EncryptionProvider =>
         name === '-'
           ? { kind: 'identity', keys: [] }
-          : { kind: 'aesgcm', keys: [{ name, secret: Buffer.alloc(32, name) }] },
+          : { kind: 'aesgcm', keys: [{ name: name.replace('*', ''), secret: Buffer.alloc(32, name) }] },
     );
   return [{ resources: ['secrets'], providers }];
 }
@@ -90,7 +93,7 @@ test('after a reload the new key encrypts, the old key still decrypts, and recor
   const token = await owned(store, 'a', 0, 'secrets');
   await store.putRecord('keys/service-accounts', Buffer.from('PEM'));
   const revision = await revisionOf(store, put(token, 'a', 0, 'one'), 'secrets');
-  stage.text = 'key2';
+  stage.text = 'key2 key1';
   await stage.later();
   t.is(text((await store.get('secrets', 'a'))?.bytes), 'one');
   t.true(await store.isOutdated?.('secrets', 'a'));
@@ -107,6 +110,51 @@ test('after a reload the new key encrypts, the old key still decrypts, and recor
   );
   // Log entries that are still encrypted with the old key count as compacted.
   t.deepEqual(await next.readLog('secrets', 0, 100), { kind: 'behind', oldest: revision + 1 });
+});
+
+for (const edited of ['key2', 'key1*', '-'])
+  test(`a reload refuses the file "${edited}" while an object needs the key that it lacks`, async (t) => {
+    const stage = new Stage(t);
+    const store = await stage.start('key1');
+    const token = await owned(store, 'a', 0, 'secrets');
+    await revisionOf(store, put(token, 'a', 0, 'one'), 'secrets');
+    stage.text = edited;
+    await stage.later();
+    t.regex(store.encryptionError!()!, /^cannot decrypt secrets\/a without the key "key1"/);
+    await revisionOf(store, put(token, 'b', 0, 'two'), 'secrets');
+    stage.text = 'key1';
+    t.is(await store.reloadEncryption!(), undefined);
+    const next = await stage.start('key1');
+    t.is(text((await next.get('secrets', 'b'))?.bytes), 'two');
+  });
+
+test('a reload accepts the removal of a key once its objects are rewritten', async (t) => {
+  const stage = new Stage(t);
+  const store = await stage.start('key1');
+  const token = await owned(store, 'a', 0, 'secrets');
+  const revision = await revisionOf(store, put(token, 'a', 0, 'one'), 'secrets');
+  stage.text = 'key2 key1';
+  t.is(await store.reloadEncryption!(), undefined);
+  t.is(await store.countOutdated!('secrets'), 1);
+  await revisionOf(store, put(token, 'a', revision, 'one'), 'secrets');
+  t.is(await store.countOutdated!('secrets'), 0);
+  stage.text = 'key2';
+  await stage.later();
+  await stage.later();
+  t.deepEqual(stage.warnings, []);
+});
+
+test('a write with a removed key that follows the reload is reported until the key is back', async (t) => {
+  const stage = new Stage(t);
+  const [store, slow] = [await stage.start('key1'), await stage.start('key1')];
+  const token = await owned(store, 'a', 0, 'secrets');
+  stage.text = 'key2';
+  t.is(await store.reloadEncryption!(), undefined);
+  await revisionOf(slow, put(token, 'a', 0, 'one'), 'secrets');
+  await stage.later();
+  t.regex((await store.reloadEncryption!())!, /without the key "key1"/);
+  stage.text = 'key2 key1';
+  t.is(await store.reloadEncryption!(), undefined);
 });
 
 test('starting without a required key fails with the name of the key and writes nothing', async (t) => {
