@@ -4,7 +4,6 @@ import type { EncryptionRule } from '../../runtime/snapshots/encryption/encrypti
 import { KeyRing } from '../../runtime/snapshots/encryption/key-ring.js';
 import { assertDecryptsAll, isSame, readRecordedKeys } from '../../runtime/snapshots/encryption/recorded-keys.js';
 import { storeKeyRule } from '../../runtime/snapshots/encryption/store-key.js';
-import { storeKeyOf } from './backup.js';
 import type { AnyMetadata } from './backup-file.js';
 import { withStoreCopy } from './store-copy.js';
 
@@ -14,11 +13,11 @@ import { withStoreCopy } from './store-copy.js';
  */
 export async function checkCopyKeys(
   storeFile: string,
-  metadata: AnyMetadata,
+  { storeKey }: AnyMetadata,
   rules: readonly EncryptionRule[],
   fileName: string,
 ): Promise<void> {
-  const storeKeyRules = storeKeyOf(metadata).map(({ secret }) => storeKeyRule(secret));
+  const storeKeyRules = storeKey === undefined ? [] : [storeKeyRule(Buffer.from(storeKey, 'base64'))];
   const ring = await KeyRing.of([...rules, ...storeKeyRules], new SystemRandom());
   const services = rules.flatMap(({ providers }) => providers.flatMap(({ service }) => service ?? []));
   const isOfListedKms = (start: string): boolean =>

@@ -13,7 +13,7 @@ import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories
 import { stdout } from '../../../server/process/terminal.js';
 import { exportNamespaces } from '../../../features/backups/client/cluster/export-namespaces.js';
 import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
-import { copyCluster } from './save-file.js';
+import { copyCluster } from '../../store-copy/copy-cluster.js';
 
 /** Prints the directory, and removes it when the input closes. */
 export async function exportCluster(options: OwnClusterOptions): Promise<void> {

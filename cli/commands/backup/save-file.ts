@@ -2,11 +2,12 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
-import { backup, type ChooseKeys, type CopyCluster, copyFleet, storeKeyOf } from '../../../fleet/backup/backup.js';
+import { backup, type ChooseKeys, storeKeyOf } from '../../../fleet/backup/backup.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { nearestWord } from '../../../schemas/nearest-word.js';
 import { displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
+import { copyCluster } from '../../store-copy/copy-cluster.js';
 import { type OwnClusterOptions, requireOwnCluster } from '../../cluster/own-cluster.js';
 import { findUserKeys } from '../../../fleet/backup/user-keys.js';
 
@@ -66,10 +67,4 @@ export async function saveFile(name: string, options: OwnClusterOptions): Promis
   progress.print(
     `Backed up cluster ${nameCluster(cluster)} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). ${protection} Pod volumes are not included; \`troupe backup enable\` covers them.`,
   );
-}
-
-/** The versions that a fleet installs have no LMDB, so only a cluster of `troupe up` loads it. */
-export function copyCluster({ data, fleet }: LocalCluster, { mayOmitFlags = false } = {}): CopyCluster {
-  if (fleet) return copyFleet({ fleet });
-  return async (file, warn) => (await import('./copy-single-node.js')).copySingleNode(data, mayOmitFlags)(file, warn);
 }

@@ -1,7 +1,6 @@
 /** `troupe backup snapshot` and `troupe backup snapshots`. */
 import { findCluster } from '../../../client/find-cluster.js';
 import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
-import type { CopyCluster } from '../../../fleet/backup/backup.js';
 import { listSnapshots, readSnapshotFailure } from '../../../fleet/snapshots/local-snapshots.js';
 import { takeSnapshot } from '../../../fleet/backup/take-snapshot.js';
 import { readLayout } from '../../../server/distributed/layout.js';
@@ -11,7 +10,8 @@ import { SNAPSHOTS_DIRECTORY } from '../../../server/process/machine-directories
 import { columnsOf } from '../../../server/process/table.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { type OwnClusterOptions, ownClusterFlags, requireOwnCluster, STORE_PLACES } from '../../cluster/own-cluster.js';
-import { copyCluster, nameCluster } from './save-file.js';
+import { copierOf } from '../../store-copy/copy-cluster.js';
+import { nameCluster } from './save-file.js';
 
 export async function snapshotNow(options: OwnClusterOptions & { readonly beforeUpgrade?: boolean }): Promise<void> {
   const cluster = findSnapshotCluster(options);
@@ -45,11 +45,4 @@ export function printSnapshots(options: OwnClusterOptions): void {
 function findSnapshotCluster({ fleet, data }: OwnClusterOptions): LocalCluster {
   const found = findCluster({ fleet, data }, STORE_PLACES)?.data;
   return found !== undefined && readLayout(found) ? { data: found } : requireOwnCluster({ fleet, data });
-}
-
-export async function copierOf(cluster: LocalCluster): Promise<CopyCluster> {
-  if (cluster.fleet || !readLayout(cluster.data)) return copyCluster(cluster, { mayOmitFlags: true });
-  const { copyDistributed } = await import('../../../fleet/distributed/own-store.js');
-  const { runningStoreFlags } = await import('../../../fleet/distributed/store-flags.js');
-  return copyDistributed(cluster.data, runningStoreFlags(cluster.data));
 }

@@ -39,7 +39,7 @@ async function assertKeepsKeys(data: string): Promise<void> {
 
 async function findRemovedKey(data: string, { flags }: RunFile): Promise<string | undefined> {
   const file = flags?.['--encryption-config'];
-  return file === undefined ? undefined : (await import('../backup/missing-key.js')).findMissingKey(data, file);
+  return file === undefined ? undefined : (await import('../../store-copy/missing-key.js')).findMissingKey(data, file);
 }
 
 async function readEngineClaims(dataDirectory: string): Promise<string[]> {

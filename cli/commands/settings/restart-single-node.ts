@@ -91,7 +91,7 @@ export async function openRestarter(
 /** The running process may have the only copy of a key that was removed from the file. */
 async function assertHasKeys(data: string, file: string | undefined): Promise<void> {
   if (file === undefined) return;
-  const cause = await (await import('../backup/missing-key.js')).findMissingKey(data, file);
+  const cause = await (await import('../../store-copy/missing-key.js')).findMissingKey(data, file);
   if (cause !== undefined) throw new Error(cause);
 }
 

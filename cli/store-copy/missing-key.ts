@@ -1,12 +1,12 @@
 /** Finds a key that a running cluster of `troupe up` needs, and that the file of `--encryption-config` lacks. */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
-import { checkCopyKeys } from '../../../fleet/backup/check-copy-keys.js';
-import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
-import { StoreUnusableError } from '../../../runtime/snapshots/snapshot-store.js';
-import { encryptionFile } from '../../../server/control-plane/encryption-file.js';
-import { displayPath } from '../../../server/process/command-line.js';
-import { copierOf } from './snapshots.js';
+import { checkCopyKeys } from '../../fleet/backup/check-copy-keys.js';
+import { createPrivateDirectory } from '../../fleet/backup/private-directory.js';
+import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
+import { encryptionFile } from '../../server/control-plane/encryption-file.js';
+import { displayPath } from '../../server/process/command-line.js';
+import { copierOf } from './copy-cluster.js';
 
 /**
  * Returns the cause. It reads a copy of the store, because the process may hang. If the file is invalid or no copy can be

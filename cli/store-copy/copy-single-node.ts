@@ -1,22 +1,22 @@
 /** Copies the store of a cluster of `troupe up`, with what a restore needs of its data directory. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { hasSharedStore } from '../../../features/backups/cluster/local-cluster.js';
-import type { CopyCluster } from '../../../fleet/backup/backup.js';
-import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
-import { knownClusterId } from '../../../server/node/cluster-id.js';
-import { networkFile } from '../../../server/node/machine-network.js';
-import { machineFiles } from '../../../server/node/persisted-machine.js';
-import { displayPath } from '../../../server/process/command-line.js';
-import { visibleCluster } from '../../../server/process/run-file.js';
-import { troupeVersion } from '../../../server/process/version.js';
-import { readStartFlags, parseLastStart } from '../../flags/up/start-flags-of-backup.js';
-import { checkStoreFile, copyLmdbStore, readRecordOfCopy } from '../../../runtime/snapshots/lmdb-copy.js';
-import type { SettingValues } from '../../../schemas/fleet/settings.js';
-import { ENCRYPTED_FORMAT } from '../../../schemas/release.js';
-import { readStoreKey, storeKeyFileIn } from '../../../server/control-plane/store-key-file.js';
-import { withStoreCopy } from '../../../fleet/backup/store-copy.js';
-import { hasAdoptedKey } from '../../../runtime/snapshots/encryption/store-key.js';
+import { hasSharedStore } from '../../features/backups/cluster/local-cluster.js';
+import type { CopyCluster } from '../../fleet/backup/backup.js';
+import { readSeenGeneration } from '../../runtime/snapshots/seen-generation.js';
+import { knownClusterId } from '../../server/node/cluster-id.js';
+import { networkFile } from '../../server/node/machine-network.js';
+import { machineFiles } from '../../server/node/persisted-machine.js';
+import { displayPath } from '../../server/process/command-line.js';
+import { visibleCluster } from '../../server/process/run-file.js';
+import { troupeVersion } from '../../server/process/version.js';
+import { readStartFlags, parseLastStart } from '../flags/up/start-flags-of-backup.js';
+import { checkStoreFile, copyLmdbStore, readRecordOfCopy } from '../../runtime/snapshots/lmdb-copy.js';
+import type { SettingValues } from '../../schemas/fleet/settings.js';
+import { ENCRYPTED_FORMAT } from '../../schemas/release.js';
+import { readStoreKey, storeKeyFileIn } from '../../server/control-plane/store-key-file.js';
+import { withStoreCopy } from '../../fleet/backup/store-copy.js';
+import { hasAdoptedKey } from '../../runtime/snapshots/encryption/store-key.js';
 
 /** A snapshot is worth having even if a file that a flag names is gone. */
 function readFlags(data: string, mayOmitFlags: boolean): SettingValues | undefined {
@@ -74,5 +74,5 @@ async function copyFromRedis(data: string, clusterId: string, file: string): Pro
   const flags = parseLastStart(data)!;
   const [store, storeCaFile, cluster] = ['--store', '--store-ca-file', '--cluster'].map((flag) => flags[flag]?.at(-1));
   const options = { fleet: '', store: store!, ...(storeCaFile && { storeCaFile }), ...(cluster && { cluster }) };
-  await (await import('../../../fleet/backup/copy-shared-store.js')).copySharedStore(options, clusterId, file);
+  await (await import('../../fleet/backup/copy-shared-store.js')).copySharedStore(options, clusterId, file);
 }
