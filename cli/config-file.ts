@@ -10,6 +10,7 @@ import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
 import { collectValues } from '../server/flags/access-flags.js';
 import { isListFlag } from '../server/flags/list-flag.js';
 import { commandLine } from '../server/process/command-line.js';
+import { followMovedConfig } from '../server/process/moved-paths.js';
 import { nearestWord } from '../schemas/nearest-word.js';
 
 const FILE_BYTES_MAX = 64 * 1_024;
@@ -60,7 +61,7 @@ function givenFlags(command: Command, args: readonly string[]): { option: Option
 /** Overridden entries are validated too, so that the file stays usable without the flag. */
 export function flagsInFile(command: Command, file: string, overridden: ReadonlySet<string> = new Set()): string[] {
   const lines = new Map<string, number>();
-  return readEntries(file).flatMap(({ key, value, line }) => {
+  const all = readEntries(file).flatMap(({ key, value, line }) => {
     try {
       const option = optionForKey(command, key);
       const name = option.attributeName();
@@ -72,6 +73,7 @@ export function flagsInFile(command: Command, file: string, overridden: Readonly
       throw fileError(file, line, `${JSON.stringify(key)}: ${(error as Error).message}`);
     }
   });
+  return followMovedConfig(all, file);
 }
 
 const fileError = (file: string, line: number, problem: string): Error =>

@@ -75,7 +75,7 @@ function assertUsableLink(link: string): void {
   if (!isDangling(link) || followProjectLink(link)) return;
   // Its disk may not be mounted. Neither a new cluster nor another one must take its place.
   throw new UntrustedDirectoryError(
-    `${link} is a link to ${targetOfLink(link)}, which is missing: bring that directory back, or delete the link to create a new cluster`,
+    `${link} is a link to ${targetOfLink(link)}, which is missing: bring that directory back, set XDG_STATE_HOME if you have moved it, or delete the link to create a new cluster`,
   );
 }
 

@@ -34,3 +34,11 @@ function resolveGitDirectory(entry: string): string | undefined {
 
 /** The repository's ignore rules that are not committed. */
 export const excludeFileOf = ({ gitDirectory }: GitRepository): string => path.join(gitDirectory, 'info', 'exclude');
+
+/** The URL of the remote `origin`, without the credentials that each CI job may have in it. */
+export function originOf({ gitDirectory }: GitRepository): string | undefined {
+  const sections = tryReadText(path.join(gitDirectory, 'config')).split(/^\[/m);
+  const lines = sections.find((section) => section.startsWith('remote "origin"]'))?.split('\n') ?? [];
+  const url = lines.map((line) => line.trim()).find((line) => line.startsWith('url = '));
+  return url?.slice('url = '.length).replace(/^(\w+:\/\/)[^/@]*@/, '$1');
+}

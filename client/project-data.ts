@@ -141,13 +141,13 @@ export function findProjectData(project: string): ProjectData | undefined {
 
 /**
  * Returns the absolute path of a data directory. For a project's link, that is the path in the home, which stays valid
- * if the link is deleted. A deleted link is restored.
+ * if the link is deleted. A deleted link is restored, and one into a moved state directory is repaired.
  */
 export function resolveDataDirectory(directory: string): string {
   const link = path.resolve(directory);
   if (path.basename(link) !== DATA_DIRECTORY) return link;
   const project = path.dirname(link);
-  const unlinked = lacksLink(project) ? findLostTarget(project) : undefined;
+  const unlinked = lacksLink(project) ? findLostTarget(project) : findMovedTarget(project);
   if (unlinked !== undefined) restoreLink(unlinked, link);
   const home = unlinked === undefined ? followProjectLink(link) : readProjectData(unlinked);
   if (home && home.project !== project) noteMove(home, project);
@@ -156,9 +156,28 @@ export function resolveDataDirectory(directory: string): string {
 
 function restoreLink(target: string, link: string): void {
   try {
+    if (findMovedTarget(path.dirname(link)) === target) rmSync(link);
     symlinkSync(target, link);
   } catch {
     // Another command was faster, or the project is read-only. The cluster is usable either way.
+  }
+}
+
+/** Where the target of a project's dangling link is now, if the state directory has been moved with that home in it. */
+export function findMovedTarget(project: string): string | undefined {
+  const target = targetOfLink(linkIn(project));
+  if (target === undefined || !isMissing(path.dirname(target))) return undefined;
+  const data = path.join(stateDirectory(), path.basename(path.dirname(target)), DATA_DIRECTORY);
+  const identity = readProjectData(data)?.identity;
+  return identity !== undefined && identity === identityOf(project) && !isMissing(data) ? data : undefined;
+}
+
+/** False for a directory that this user cannot reach. */
+function isMissing(directory: string): boolean {
+  try {
+    return !statSync(directory, { throwIfNoEntry: false });
+  } catch {
+    return false;
   }
 }
 

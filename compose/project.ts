@@ -249,6 +249,8 @@ export interface ComposeWarning extends Partial<Position> {
 
 export interface LoadedProject {
   readonly project: Project;
+  /** No option, variable or file names the project, so it may share its name with an unrelated one. */
+  readonly isNamedAfterDirectory?: boolean;
   /** The absolute project directory. */
   readonly directory: string;
   /** The top-level Compose files, in the order in which they were merged. */

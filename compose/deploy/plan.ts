@@ -128,7 +128,7 @@ function findLeftovers(
 }
 
 /** Includes what the stack once created, and the file now declares as external. */
-export const mountedIds = (workload: Manifest): string[] =>
+export const mountedIds = (workload: Manifest | KubeObject): string[] =>
   (templateOf(workload).spec?.volumes ?? []).flatMap(({ secret, configMap, persistentVolumeClaim: claim }) => {
     if (secret) return `Secret/${secret.secretName}`;
     if (configMap) return `ConfigMap/${configMap.name}`;

@@ -21,6 +21,7 @@ import type { Survey } from './survey.js';
 import { claimData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
 import { type ClaimSupport, findClaimSupport, isDistributed } from './claim-support.js';
 import { claimsByPath, findLeftData } from './left-data.js';
+import { findTakeovers } from './namesake-project.js';
 import { pullFirst } from './pull-first.js';
 
 export interface PlanInput {
@@ -63,6 +64,7 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
     const planned = options.dryRun ? unclaimed.flatMap(({ claims }) => claims) : [];
     const inheritances = survey.tenancy === 'new' ? [] : await findInheritances(api, plan.shared, plan.pruned);
     await resolveDoubts([
+      ...findTakeovers(loaded, plan, own),
       ...inheritances.flatMap(doubtAbout),
       ...findDoubts(loaded, plan, options, around),
       ...findLeftData(plan, around, unclaimed, planned),

@@ -26,7 +26,8 @@ export async function loadProject(options: LoadOptions, ports: LoadPorts): Promi
   const session = new Session(ports);
   const { files, directory, variables, profiles } = await discover(options, session);
   const documents = await readDocuments(files, session);
-  const name = chooseName(options.name, documents, { session, directory, variables });
+  const chosen = findChosenName(options.name, documents, { session, directory, variables });
+  const name = chosen || nameAfter(directory);
   const scope = { session, directory, variables: new Map([...variables, ['COMPOSE_PROJECT_NAME', name]]) };
   const merged = await mergeDocuments(documents, scope);
   if (!merged || entriesOf(merged).size === 0)
@@ -45,6 +46,7 @@ export async function loadProject(options: LoadOptions, ports: LoadPorts): Promi
 
   return {
     project: toPlain(model) as Project,
+    isNamedAfterDirectory: chosen === '',
     directory,
     files,
     environment: Object.fromEntries(scope.variables),
@@ -64,8 +66,8 @@ const normalizeName = (name: string): string =>
     .replace(/[^a-z0-9_-]/g, '')
     .replace(/^[_-]+/, '');
 
-/** The option wins over `COMPOSE_PROJECT_NAME`, that over the last `name`, and that over the directory's name. */
-function chooseName(option: string | undefined, documents: readonly Tree[], scope: Scope): string {
+/** The option wins over `COMPOSE_PROJECT_NAME`, and that over the last `name`. Empty if there is none. */
+function findChosenName(option: string | undefined, documents: readonly Tree[], scope: Scope): string {
   const given = option || scope.variables.get('COMPOSE_PROJECT_NAME');
   if (given && given !== normalizeName(given))
     throw new ComposeError(
@@ -73,9 +75,12 @@ function chooseName(option: string | undefined, documents: readonly Tree[], scop
     );
   if (given) return given;
   const written = documents.map((document) => childOf(document, 'name')).findLast((name) => textOf(name) !== '');
-  const name =
-    normalizeName(textOf(written && interpolateTree(written, scope))) || normalizeName(posix.basename(scope.directory));
-  if (name === '') throw new ComposeError(`cannot derive a project name from ${quote(scope.directory)}: give a name`);
+  return normalizeName(textOf(written && interpolateTree(written, scope)));
+}
+
+function nameAfter(directory: string): string {
+  const name = normalizeName(posix.basename(directory));
+  if (name === '') throw new ComposeError(`cannot derive a project name from ${quote(directory)}: give a name`);
   return name;
 }
 

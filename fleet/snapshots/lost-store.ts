@@ -1,6 +1,8 @@
 /** Refuses to start a cluster whose store is gone. It would be empty, and its snapshots would displace the good ones. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { checkDataFile } from '../../runtime/snapshots/data-file-check.js';
+import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import { knownClusterId } from '../../server/node/cluster-id.js';
 import { commandLine, dataFlag, displayPath } from '../../server/process/command-line.js';
 import { listSnapshots } from './local-snapshots.js';
@@ -13,6 +15,19 @@ export function assertHasEmbeddedStore(data: string): void {
   const file = path.join(data, 'store', 'data.mdb');
   if (existsSync(file) || (knownClusterId(data) === undefined && listSnapshots(data).length === 0)) return;
   throw new Error(describeLostStore(data, `${displayPath(file)} is missing`));
+}
+
+/** Returns an error that names the newest snapshot, if a start has failed because the cluster's data file is damaged. */
+export function explainDamagedStore(data: string, failure: unknown): Error | undefined {
+  if (!(failure instanceof StoreUnusableError) || knownClusterId(data) === undefined) return undefined;
+  try {
+    checkDataFile(path.join(data, 'store', 'data.mdb'));
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof StoreUnusableError)) return undefined;
+    const cause = error.message.slice(0, error.message.lastIndexOf(': ')); // Without the general advice.
+    return new StoreUnusableError(describeLostStore(data, cause));
+  }
 }
 
 /** Throws a one-line Error. With several control-plane nodes, an empty Redis may be a new replica. */

@@ -19,6 +19,8 @@ import { heldPodsFiles } from '../../node-agent/node/held-pods-file.js';
 import { DELETED, withPrefix } from '../../node-agent/volumes/directory-names.js';
 import { HOLDS_FILE } from '../../node-agent/volumes/held-host-paths.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
+import { tryReadJson } from '../../runtime/process/try-read.js';
+import { isJsonObject } from '../../schemas/patch/json-value.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { assertReadable } from '../process/assert-readable.js';
 import { displayPath } from '../process/command-line.js';
@@ -167,7 +169,18 @@ export function assertWritable(directory: string): void {
 export function assertStartable(directory: string): void {
   assertWritable(directory);
   for (const name of [LAST_START_FILE, ...markerFiles]) assertReadable(path.join(directory, name));
+  const damaged = [machineFiles[0], networkFile, ingressProxyFile]
+    .map((name) => path.join(directory, name))
+    .find(isDamagedRecord);
+  if (damaged !== undefined)
+    throw new Error(
+      `${damaged}, which has the cluster's settings, is damaged: delete it, and start with all your flags`,
+    );
 }
+
+/** Whether a JSON file exists and has no object. Its readers would take it for missing, and use the defaults. */
+export const isDamagedRecord = (file: string): boolean =>
+  file.endsWith('.json') && existsSync(file) && !isJsonObject(tryReadJson(file));
 
 /** Whether `troupe up` keeps a cluster's objects there, in LMDB or in its own Redis. */
 export const hasOwnStore = (directory: string): boolean =>

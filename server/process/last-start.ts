@@ -4,12 +4,11 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { readProjectData } from '../../client/project-data.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 import { LAST_START_FILE } from './machine-directories.js';
-import { followMovedProject } from './moved-paths.js';
+import { followMoves } from './moved-paths.js';
 
 export interface KeptConfigFile {
   /** Absolute. */
@@ -40,6 +39,5 @@ export function readLastStart(dataDirectory: string): LastStart | undefined {
   const start = tryParseJson(readFileSync(file, 'utf8')) as LastStart | null | undefined;
   if (typeof start?.cwd !== 'string' || !Array.isArray(start.args))
     throw new Error(`${file}, which has the cluster's settings, is damaged: delete it, and start with all your flags`);
-  const home = readProjectData(dataDirectory);
-  return home?.formerProjects ? followMovedProject(start, home) : start;
+  return followMoves(start, dataDirectory);
 }

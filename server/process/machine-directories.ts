@@ -11,6 +11,8 @@ export const MANIFESTS_DIRECTORY = 'manifests';
 
 /** Has the state of backups and restores that no backup contains. */
 export const BACKUP_STATE_DIRECTORY = 'cluster-backup';
+/** In that directory: the flags of the last restored backup, as a file for `--config`. */
+export const RESTORED_CONFIG_FILE = 'up.yaml';
 /** Has the key that encrypts the store's Secrets. */
 export const STORE_KEY_FILE = 'store.key';
 /** In a cluster's data directory: the local snapshots of its store. */

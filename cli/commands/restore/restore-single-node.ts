@@ -1,4 +1,4 @@
-/** Replaces or creates the store of a `troupe up` cluster, and starts the cluster with the backup's flags. */
+/** Replaces or creates the store of a `troupe up` cluster, and starts the cluster. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, realpathSync, rmSync, statSync } from 'node:fs';
@@ -31,7 +31,12 @@ import { NODES, removeNode } from '../../../features/backups/client/recovery/los
 import { findOwnNodeName } from '../../cluster/own-node.js';
 import { JOURNAL } from '../../../features/backups/client/recovery/recovery-journal.js';
 import { readStartFlags } from '../../flags/up/start-flags-of-backup.js';
-import { CONFIG, restoreSettings, type StartOverrides } from './restore-settings.js';
+import { readLastStart } from '../../../server/process/last-start.js';
+import { RESTORED_CONFIG_FILE } from '../../../server/process/machine-directories.js';
+import { toArguments } from '../../flags/up/flag-values.js';
+import { flagsToRepeat } from '../../flags/up/kept-settings.js';
+import { findOwnFiles } from './own-files.js';
+import { restoreSettings, type StartOverrides } from './restore-settings.js';
 import { tryReadText } from '../../../runtime/process/try-read.js';
 import { ENCRYPTED_FORMAT } from '../../../schemas/release.js';
 import {
@@ -84,6 +89,7 @@ export async function restoreSingleNode(
     return restoreDistributed(data, store, options, progress);
   }
   const start = metadata.start ?? readStartFlags(data);
+  const own = await findOwnFiles(data, store, { ...metadata, start });
   createDataDirectory(data);
   ensureDirectory(path.join(data, 'store'), 0o700);
   const aside = await replaceLmdbStore(path.join(data, 'store'), store, `.replaced-${Date.now()}`, () => {
@@ -92,11 +98,12 @@ export async function restoreSingleNode(
     skipGenerations(path.join(data, 'store.next'), metadata);
     rmSync(statePath({ data }, JOURNAL), { force: true });
     renewInstallation({ data }, new SystemRandom());
-    for (const flag of restoreSettings(data, { ...metadata, start }, options, isBesideOriginal))
-      progress.print(`Warning: ${flag} is not restored, because it belongs to the original's machine or directory.`);
+    for (const warning of restoreSettings(data, { ...metadata, start }, options, isBesideOriginal, own))
+      progress.print(`Warning: ${warning}`);
     beforeStart?.(data);
   });
   if (aside) progress.print(`The previous store, with its keys and Secrets, is kept as ${displayPath(aside)}.`);
+  if (own.kept) progress.print('The cluster keeps its own settings, because they name your files.');
   progress.print(`To start the cluster with the backup's flags, use \`${startLine(data)}\`.`);
   if (options.start !== false) await startRestored(data);
 }
@@ -160,12 +167,26 @@ function skipGenerations(file: string, { generation = 0, made }: SingleNodeMetad
   writeFileAtomicSync(file, `${seen}\n`, 0o644);
 }
 
-const startArguments = (data: string): string[] => ['--detach', '--config', displayPath(statePath({ data }, CONFIG))];
+const startArguments = (data: string): string[] => [
+  '--detach',
+  '--config',
+  displayPath(statePath({ data }, RESTORED_CONFIG_FILE)),
+];
 const startLine = (data: string): string => commandLine('up', startArguments(data));
 
-async function runUp(flags: readonly string[]): Promise<void> {
+/** Repeats the recorded start, which has the cluster's own flags or the file with those of the backup. */
+function repeatLastStart(data: string): Promise<void> {
+  const last = readLastStart(data);
+  if (!last?.typed) return runUp(startArguments(data));
+  // The paths in a configuration file start at the working directory.
+  const cwd = last.config && '--config' in last.typed ? last.cwd : process.cwd();
+  return runUp(['--detach', '--data', data, ...toArguments(flagsToRepeat(last.typed))], cwd);
+}
+
+async function runUp(flags: readonly string[], cwd = process.cwd()): Promise<void> {
   const args = [...process.execArgv, process.argv[1]!, 'up', ...flags];
-  const [code] = await once(spawn(process.execPath, args, { stdio: 'inherit' }), 'exit');
+  const env = { INIT_CWD: process.cwd(), ...process.env };
+  const [code] = await once(spawn(process.execPath, args, { cwd, env, stdio: 'inherit' }), 'exit');
   if (code !== 0)
     throw new Error(
       `the store is restored, but the cluster did not start: fix the cause, and run \`${commandLine('up', flags)}\``,
@@ -174,7 +195,7 @@ async function runUp(flags: readonly string[]): Promise<void> {
 
 /** Idempotent. Also removes the Node of a previous hostname. */
 export async function startRestored(data: string): Promise<void> {
-  if (!runningCluster(data)) await runUp(startArguments(data));
+  if (!runningCluster(data)) await repeatLastStart(data);
   if (!runsContainers(runningCluster(data)?.runtime)) return;
   const own = await findOwnNodeName({ data });
   await withOwnClient({ data }, async (client) => {

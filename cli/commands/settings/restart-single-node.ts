@@ -11,10 +11,9 @@ import { readLastStart } from '../../../server/process/last-start.js';
 import { Progress } from '../../../server/process/progress.js';
 import { type RunFile, runningCluster } from '../../../server/process/run-file.js';
 import { configuredFlags, flagsInFile } from '../../config-file.js';
-import { hasLifetime, isKept } from '../../flags/up/flag-lifetimes.js';
 import { createUpParser, describeFlags, parseFlagValues, pickFlags, toArguments } from '../../flags/up/flag-values.js';
 import { readKeptConfigFile } from '../../flags/up/kept-config-file.js';
-import type { StartRecord } from '../../flags/up/kept-settings.js';
+import { flagsToRepeat, type StartRecord } from '../../flags/up/kept-settings.js';
 import { checkFlags } from './check-flags.js';
 import { readSingleNodeState, type SingleNodeState } from './single-node-state.js';
 import { findUnit, restartUnit } from './systemd-unit.js';
@@ -88,13 +87,6 @@ function assertOwnProcess(data: string): void {
   const owner = statSync(path.join(data, 'run.json')).uid;
   if (owner !== process.geteuid?.())
     throw new Error(`the cluster in ${displayPath(data)} runs as user ${owner}: run this command as that user`);
-}
-
-/** The flags that a start without flags would lose. Beside a file, a kept flag must override its key again. */
-function flagsToRepeat(typed: SettingFlags): SettingFlags {
-  const isRepeated = (flag: string): boolean =>
-    hasLifetime(flag, 'revocable') || flag === '--config' || flag === '--yes' || ('--config' in typed && isKept(flag));
-  return pickFlags(typed, isRepeated);
 }
 
 async function restartDetached(data: string, typed: SettingFlags, cwd: string, progress: Progress): Promise<void> {

@@ -1,6 +1,7 @@
 /** The clusters in the state directory that no project links to anymore. Nothing else would show that they use space. */
 import { existsSync } from 'node:fs';
 import {
+  findMovedTarget,
   findProjectData,
   isLinked,
   lacksLink,
@@ -12,7 +13,9 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { visibleCluster } from '../../../server/process/run-file.js';
 
 const isReachable = (home: ProjectData): boolean =>
-  isLinked(home) || (lacksLink(home.project) && findProjectData(home.project)?.data === home.data);
+  isLinked(home) ||
+  findMovedTarget(home.project) === home.data ||
+  (lacksLink(home.project) && findProjectData(home.project)?.data === home.data);
 
 export function describeAbandonedData(): string[] {
   const stopped = listProjectData().filter(({ data }) => existsSync(data) && visibleCluster(data) === undefined);

@@ -38,7 +38,8 @@ import { holdDataDirectoryOpen } from '../../../server/process/running-clusters.
 import { features } from '../../../server/features.js';
 import { checkFeatureFlags } from '../../../server/flags/feature-flags.js';
 import { runSnapshotCommand } from '../../../fleet/snapshots/snapshot-schedule.js';
-import { assertHasEmbeddedStore } from '../../../fleet/snapshots/lost-store.js';
+import { assertHasEmbeddedStore, explainDamagedStore } from '../../../fleet/snapshots/lost-store.js';
+import { updateRestoredReferences } from '../../../server/process/moved-paths.js';
 import { assertClusterOwner } from '../../../server/node/cluster-owner.js';
 
 export interface UpRequest extends UpOptions {
@@ -75,6 +76,7 @@ export async function up(options: UpRequest): Promise<void> {
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
   if (existsSync(dataDirectory + path.sep)) assertClusterOwner(dataDirectory, 'start it');
+  updateRestoredReferences(dataDirectory);
   const settings = await StartSettings.load(options, dataDirectory);
   assertFormIsKept(settings.options, dataDirectory);
   const hasHosts = isDistributed(settings.options, dataDirectory);
@@ -95,7 +97,7 @@ export async function up(options: UpRequest): Promise<void> {
     else await startInForeground(settings, answer, dataDirectory, progress);
   } catch (error) {
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);
-    throw settings.explain(error as Error);
+    throw explainDamagedStore(dataDirectory, error) ?? settings.explain(error as Error);
   }
 }
 

@@ -4,7 +4,7 @@ import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KeptConfigFile } from '../../../server/process/last-start.js';
 import { BACKUP_STATE_DIRECTORY } from '../../../server/process/machine-directories.js';
-import { hasLifetime } from './flag-lifetimes.js';
+import { hasLifetime, isKept } from './flag-lifetimes.js';
 import { pickFlags } from './flag-values.js';
 
 export interface StartRecord {
@@ -48,6 +48,13 @@ export function configFileToKeep(typed: SettingFlags, cwd: string): KeptConfigFi
   const [file] = typed['--config'] ?? [];
   if (file === undefined || path.basename(path.dirname(file)) === BACKUP_STATE_DIRECTORY) return undefined;
   return { file, cwd };
+}
+
+/** The flags that a start without flags would lose. Beside a file, a kept flag must override its key again. */
+export function flagsToRepeat(typed: SettingFlags): SettingFlags {
+  const isRepeated = (flag: string): boolean =>
+    hasLifetime(flag, 'revocable') || flag === '--config' || flag === '--yes' || ('--config' in typed && isKept(flag));
+  return pickFlags(typed, isRepeated);
 }
 
 export function planStart(last: StartRecord, request: StartRequest): StartPlan {

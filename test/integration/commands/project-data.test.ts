@@ -146,6 +146,20 @@ test.serial('a link whose home is missing does not become a new cluster', async 
   await t.throwsAsync(troupe('k get pods'), { message: /which is missing/ });
 });
 
+test.serial('a project finds its cluster in a state directory that has moved', async (t) => {
+  const { root, project, link, homes, state, troupe } = aMachine(t);
+  const former = { XDG_STATE_HOME: path.join(root, 'former') };
+  await troupe(UP, project, former);
+  await troupe('k create job orders --image=app:1', project, former);
+  await troupe('down', project, former);
+  renameSync(path.join(root, 'former', 'troupe'), path.join(state, 'troupe'));
+  await t.throwsAsync(troupe(UP, project, former), { message: /set XDG_STATE_HOME if you have moved it/ });
+  t.notRegex(await troupe('status', root), /are gone/);
+  await troupe('up --detach');
+  t.deepEqual(homes(), [realpathSync(link)]);
+  t.regex(await troupe('k get jobs'), /orders/);
+});
+
 async function assertMovesOut(t: ExecutionContext, parents?: string[]): Promise<void> {
   const { project, link, homes, troupe } = aMachine(t, parents);
   await troupe(`${UP} --data .troupe`);

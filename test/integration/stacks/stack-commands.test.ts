@@ -1,5 +1,5 @@
 /** Compose's commands in a project's directory, on simulated nodes. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';
 import type { ContainerSummary } from '../../../compose/deploy/stack-status.js';
@@ -72,6 +72,38 @@ on('arguments select services, and an ambiguous one changes nothing', async (t, 
   await stack.ok('up -p store site');
   t.regex(await stack.fails('stop store'), /can mean a stack or a service/);
   t.regex((await stack.ok('down')).stdout, /^Deleted services: debug, store$/m);
+});
+
+on('a project does not take over another whose directory has the same name', async (t, { troupe }) => {
+  const withVolume = (name: string) => ({
+    services: { [name]: { ...app, volumes: ['data:/d'] } },
+    volumes: { data: {} },
+  });
+  const [first, second] = ['a/infra', 'b/infra'].map((name) => aProject(troupe, name, withVolume('db')));
+  const refusal = /belongs to the project in \S+a\/infra: pass -p/;
+  await first!.stack.ok('up -d');
+  t.regex(await second!.stack.fails('up -d'), refusal);
+  t.regex(await aProject(troupe, 'c/infra', withVolume('pg')).stack.fails('up -d --remove-orphans'), refusal);
+  t.regex(await second!.stack.fails('down -v'), /was deployed from/);
+  await second!.stack.ok('up -d -p infra');
+  rmSync(second!.directory, { recursive: true });
+  await first!.stack.ok('up -d');
+});
+
+on('each CI job deploys the same stack from its own checkout', async (t, { troupe }) => {
+  const checkOut = (job: string, repository: string) => {
+    const { stack, directory } = aProject(troupe, `${job}/portal`, {
+      services: { web: { ...app, image: `app:${job}` } },
+    });
+    mkdirSync(path.join(directory, '.git'));
+    const remote = `[remote "origin"]\n\turl = https://job:token-${job}@git.test/${repository}.git\n`;
+    writeFileSync(path.join(directory, '.git', 'config'), remote);
+    return stack;
+  };
+  await checkOut('1', 'portal').ok('up -d');
+  t.regex((await checkOut('2', 'portal').ok('up -d')).stderr, /this replaces service web/);
+  t.regex(await checkOut('3', 'other').fails('up -d'), /belongs to the project/);
+  await aProject(troupe, '4/portal', { name: 'portal', services: { web: app } }).stack.ok('up -d');
 });
 
 on(

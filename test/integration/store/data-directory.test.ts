@@ -106,6 +106,7 @@ check('a corrupt data file is reported by name in one line and left unchanged', 
   const troupe = await startTroupe(undefined, { data });
   await troupe.kubectl.apply(aConfigMap('one'));
   await troupe.stop();
+  await runTroupe(['backup', 'snapshot', '--data', data]);
   const file = path.join(data, 'store', 'data.mdb');
   const sound = readFileSync(file);
   const damages: [string, Buffer][] = [
@@ -120,11 +121,19 @@ check('a corrupt data file is reported by name in one line and left unchanged', 
     const said = await refusal(data);
     t.true(said.includes(file) || said.includes(path.relative(process.cwd(), file)), `${how}: ${said}`);
     t.regex(said, /^troupe: [^\n]+\n$/, how);
+    t.regex(said, /restore the newest snapshot with .*store-snapshots/, how);
     t.deepEqual(contentOf(data), before, `${how}: the directory is unchanged`);
   }
   writeFileSync(file, sound);
   const mended = await startTroupe(t, { data });
   t.deepEqual((await mended.kubectl.get('cm one')).data, { color: 'red' });
+});
+
+check('a damaged record of settings is refused, so that no setting is reset', async (t) => {
+  const data = aFolder(t);
+  await (await startTroupe(undefined, { data })).stop();
+  writeFileSync(path.join(data, 'machine.json'), '');
+  t.regex(await refusal(data), /^troupe: [^\n]*machine\.json, which has the cluster's settings, is damaged[^\n]*\n$/);
 });
 
 check('an unrelated directory is rejected and left unchanged by up and down', async (t) => {
