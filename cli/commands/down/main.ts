@@ -9,6 +9,7 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { describeRunningClusters } from '../../cluster/describe-clusters.js';
 import { isLocal, refuseElsewhere, requireLocal } from '../../cluster/require-cluster.js';
+import { assertWritable } from '../../../server/node/data-directory.js';
 import { findLostKey } from '../../../server/lifecycle/lost-keys.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 
@@ -29,7 +30,9 @@ export async function runDown(data: string | undefined, options: DownOptions): P
 }
 
 async function assertKeepsKeys(data: string): Promise<void> {
-  const run = existsSync(data) ? runningCluster(data) : undefined;
+  if (!existsSync(data)) return;
+  assertWritable(data);
+  const run = runningCluster(data);
   const cause = run && (await findLostKey(data, run));
   if (cause === undefined) return;
   throw new Error(
