@@ -4,9 +4,9 @@ import path from 'node:path';
 import { readProjectData } from '../../client/project-data.js';
 import { findHold, type HostMount } from '../../node-agent/volumes/held-host-paths.js';
 
-export async function findHostPathHold(dataDirectory: string, mount: HostMount): Promise<string | null> {
+export function findHostPathHold(dataDirectory: string, mount: HostMount): string | null {
   const [, hostPath] = mount;
-  return (await findHold(dataDirectory, mount)) ?? findMovedProject(dataDirectory, hostPath);
+  return findHold(dataDirectory, mount) ?? findMovedProject(dataDirectory, hostPath);
 }
 
 /** The node would create the path again, empty, while its data has moved with the cluster's project. */

@@ -123,8 +123,8 @@ test.serial('kept files follow a moved project, and any command there records it
   const started = await troupe('up --detach', moved);
   for (const file of ['troupe.yaml', 'audit.yaml']) t.true(started.includes(path.join(moved, file)), started);
   const holdOf = (hostPath: string) => findHostPathHold(homes()[0]!, ['shop', hostPath]);
-  t.regex((await holdOf(path.join(project, 'state')))!, /state has moved with its project to .*moved: /);
-  t.is(await holdOf(path.join(moved, 'state')), null);
+  t.regex(holdOf(path.join(project, 'state'))!, /state has moved with its project to .*moved: /);
+  t.is(holdOf(path.join(moved, 'state')), null);
 });
 
 test.serial('a new clone gets a new cluster, and is told where that of the deleted project is', async (t) => {
