@@ -1,6 +1,6 @@
 /**
  * Any user who may write Secrets can forge a revision, whose objects a rollback then writes with its caller's identity.
- * So a revision may have only objects that mean the same whoever writes them. Pure.
+ * So a revision may have only objects whose effect does not depend on which user writes them. This module does no I/O.
  */
 import { HELM_WRITERS, isRecord } from '../../schemas/helm/record-writers.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

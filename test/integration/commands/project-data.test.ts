@@ -127,15 +127,18 @@ test.serial('kept files follow a moved project, and any command there records it
   t.is(holdOf(path.join(moved, 'state')), null);
 });
 
-test.serial('a new clone gets a new cluster, and is told where that of the deleted project is', async (t) => {
-  const { project, homes, troupe } = aMachine(t);
-  await troupe(UP);
-  await troupe('down');
-  const [earlier] = homes();
-  rmSync(project, { recursive: true });
-  mkdirSync(project);
-  t.true((await troupe(UP)).includes(`has its cluster in ${earlier}. To use that one`));
-});
+test.serial(
+  'a new clone gets a new cluster, and the output names the data directory of the deleted project',
+  async (t) => {
+    const { project, homes, troupe } = aMachine(t);
+    await troupe(UP);
+    await troupe('down');
+    const [earlier] = homes();
+    rmSync(project, { recursive: true });
+    mkdirSync(project);
+    t.true((await troupe(UP)).includes(`has its cluster in ${earlier}. To use that one`));
+  },
+);
 
 test.serial('a link whose home is missing does not become a new cluster', async (t) => {
   const { homes, troupe } = aMachine(t);

@@ -179,14 +179,17 @@ test.serial('a browser logs in although the link is not on its command line', as
   t.is(link, stdout.trim());
 });
 
-test.serial('a restart ends all sessions and links, which whoever had the port may have received', async (t) => {
-  const unused = await printLink(troupe.kubeconfig);
-  await troupe.crash();
-  t.is((await admin.call('GET', POD)).status, 401);
-  await t.throwsAsync(DashboardClient.fromLink(unused.url), { message: /already been used/ });
-  admin = await DashboardClient.fromLink((await printLink(troupe.kubeconfig)).url);
-  t.is((await admin.call('GET', POD)).status, 200);
-});
+test.serial(
+  'a restart ends all sessions and links, which another listener on the port may have received',
+  async (t) => {
+    const unused = await printLink(troupe.kubeconfig);
+    await troupe.crash();
+    t.is((await admin.call('GET', POD)).status, 401);
+    await t.throwsAsync(DashboardClient.fromLink(unused.url), { message: /already been used/ });
+    admin = await DashboardClient.fromLink((await printLink(troupe.kubeconfig)).url);
+    t.is((await admin.call('GET', POD)).status, 200);
+  },
+);
 
 test.serial('a logout ends a session with its sockets', async (t) => {
   const socket = await admin.openSocket();
